@@ -2,11 +2,15 @@
 #
 # Sources are found by pattern, so that a new file needs no line here. Which folder may include which is
 # kept by the test tidy.arrows (tests/tidy/arrows.txt), not by link lines.
-#
-# The minimum versions are those of Debian 11, where `tests/cleanroom.sh --oldest` builds it.
-cmake_minimum_required(VERSION 3.18...3.25)
+cmake_minimum_required(VERSION 4.4)
 project(caucus VERSION 0.7.0 LANGUAGES C
         DESCRIPTION "Cluster-Aware Updating for Linux clusters, simulated first")
+
+# A helper for another architecture may come from the distribution's older cross compiler, so its code must suit GCC 12.
+if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16 AND NOT CMAKE_CROSSCOMPILING)
+    message(FATAL_ERROR "Caucus cannot be built: GCC ${CMAKE_C_COMPILER_VERSION} is too old: 16 or newer is needed. "
+                        "Delete ${CMAKE_BINARY_DIR}, and name another compiler in the variable CC.")
+endif()
 
 option(CAUCUS_WITH_SIMGRID "Build the SimGrid engine, when SimGrid is there" ON)
 option(CAUCUS_TESTS "Build the tests" ON)
@@ -26,9 +30,9 @@ set(CAUCUS_HELPERS "" CACHE STRING "Other architectures of nodes, as `uname -m` 
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
     set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "Debug, Release or RelWithDebInfo" FORCE)
 endif()
-set(CMAKE_C_STANDARD 11)
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
-set(CMAKE_C_EXTENSIONS ON) # gnu11; the core says otherwise below
+set(CMAKE_C_EXTENSIONS ON) # gnu23; the core says otherwise below
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
@@ -43,9 +47,6 @@ endif()
 add_compile_options(-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wswitch-enum -Wvla
                     -Wstrict-prototypes -UNDEBUG -ffp-contract=off
                     "-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=")
-if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 12)
-    add_compile_options(-Wno-missing-field-initializers) # it also fires on designated initializers
-endif()
 # _GNU_SOURCE for asprintf and its kin, outside the core. A file may say it too, as 1.
 add_compile_definitions(_GNU_SOURCE=1 "CAUCUS_VERSION=\"${PROJECT_VERSION}\"")
 # Only what is used is loaded.
@@ -141,7 +142,7 @@ else()
 endif()
 caucus_library(rivals sim/rivals LINK caucus_cli caucus_driver)
 set(simulated sim/engine sim/world sim/world/services sim/world/recorded sim/checker sim/checker/services
-              sim/run sim/study sim/study/verify
+              sim/run sim/program sim/study sim/study/verify
     sim/study/assess sim/study/meter)
 set(simgrid_only sim/engine/simgrid_engine.c sim/engine/simgrid_setup.c)
 caucus_library(sim ${simulated} EXCEPT ${simgrid_only}
@@ -175,38 +176,6 @@ caucus_library(run real-backend/run real-backend/run/* LINK caucus_real)
 caucus_library(testbed real-backend/testbed real-backend/testbed/base real-backend/testbed/image
                real-backend/testbed/room real-backend/testbed/play LINK caucus_scenarios PkgConfig::LIBUV)
 
-# The pictures' gnuplot templates, and the style and script of `caucus serve`, become part of the program.
-file(GLOB templates CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/analysis/*.gp"
-     "${CMAKE_SOURCE_DIR}/analysis/*/*.gp" "${CMAKE_SOURCE_DIR}/analysis/*/*.css"
-     "${CMAKE_SOURCE_DIR}/analysis/*/*.js")
-set(embedded "${CMAKE_BINARY_DIR}/analysis/templates.c")
-add_custom_command(OUTPUT "${embedded}" VERBATIM
-                   COMMAND "${CMAKE_COMMAND}" "-DDIR=${CMAKE_SOURCE_DIR}/analysis"
-                           "-DOUT=${embedded}" -P "${CMAKE_SOURCE_DIR}/analysis/embed.cmake"
-                   DEPENDS analysis/embed.cmake ${templates})
-target_sources(caucus_analysis PRIVATE "${embedded}")
-
-# What a node has instead of hardware and systemd, likewise.
-file(GLOB texts CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/real-backend/testbed/texts/*")
-set(embedded "${CMAKE_BINARY_DIR}/real-backend/testbed/texts.c")
-add_custom_command(OUTPUT "${embedded}" VERBATIM
-                   COMMAND "${CMAKE_COMMAND}" "-DDIR=${CMAKE_SOURCE_DIR}/real-backend/testbed/texts"
-                           "-DOUT=${embedded}"
-                           -P "${CMAKE_SOURCE_DIR}/real-backend/testbed/embed.cmake"
-                   DEPENDS real-backend/testbed/embed.cmake ${texts})
-target_sources(caucus_testbed PRIVATE "${embedded}")
-
-# caucus_embed(LIBRARY NAME FILE): the file becomes the string NAME in that library.
-function(caucus_embed library name file)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
-    file(READ ${file} bytes HEX)
-    string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
-    file(CONFIGURE OUTPUT embedded/${name}.c CONTENT "const char ${name}[] = {${bytes} 0};\n")
-    target_sources(caucus_${library} PRIVATE "${CMAKE_BINARY_DIR}/embedded/${name}.c")
-endfunction()
-caucus_embed(run role_agent real-backend/run/role/agent.sh)
-caucus_embed(scenarios scn_key_descriptions scenarios/format/keys.txt)
-
 target_include_directories(caucus_sim SYSTEM PUBLIC "${RANDOM123_INCLUDE_DIR}")
 # SimGrid ends an actor by unwinding its stack: clean-ups in C must run on the way.
 target_compile_options(caucus_sim PUBLIC -fexceptions)
@@ -222,22 +191,19 @@ if(DEFINED CAUCUS_COUNT_INTO) # by sim/cmd/profile.cmake
     # Processes for runs leave by _exit, which would forget what was counted.
     set_property(SOURCE sim/study/pool.c APPEND PROPERTY COMPILE_DEFINITIONS _exit=exit)
 elseif(CAUCUS_PROFILE_GUIDED AND whole_objects AND NOT CAUCUS_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
-    check_c_compiler_flag(-fprofile-prefix-path=/ have_profile_prefix) # GCC 12
-    if(have_profile_prefix)
-        set(profile "${CMAKE_BINARY_DIR}/profile")
-        set(by_profile "-fprofile-use=${profile}/data" "-fprofile-prefix-path=${CMAKE_BINARY_DIR}"
-                       -fprofile-partial-training -fprofile-correction -Wno-missing-profile -Wno-coverage-mismatch)
-        string(TOUPPER "CMAKE_C_FLAGS_${CMAKE_BUILD_TYPE}" flags_of_type)
-        set(same -G "${CMAKE_GENERATOR}")
-        foreach(name IN ITEMS CMAKE_BUILD_TYPE CMAKE_C_COMPILER CMAKE_C_FLAGS ${flags_of_type} CAUCUS_WITH_SIMGRID
-                              CAUCUS_LTO)
-            list(APPEND same "-D${name}=${${name}}")
-        endforeach()
-        add_custom_command(OUTPUT "${profile}/done" VERBATIM COMMENT "Profile of the simulator"
-                           COMMAND "${CMAKE_COMMAND}" "-DSOURCE=${CMAKE_SOURCE_DIR}" "-DINTO=${profile}"
-                                   "-DFLAGS=${same}" -P "${CMAKE_SOURCE_DIR}/sim/cmd/profile.cmake")
-        add_custom_target(caucus_profile DEPENDS "${profile}/done")
-    endif()
+    set(profile "${CMAKE_BINARY_DIR}/profile")
+    set(by_profile "-fprofile-use=${profile}/data" "-fprofile-prefix-path=${CMAKE_BINARY_DIR}"
+                   -fprofile-partial-training -fprofile-correction -Wno-missing-profile -Wno-coverage-mismatch)
+    string(TOUPPER "CMAKE_C_FLAGS_${CMAKE_BUILD_TYPE}" flags_of_type)
+    set(same -G "${CMAKE_GENERATOR}")
+    foreach(name IN ITEMS CMAKE_BUILD_TYPE CMAKE_C_COMPILER CMAKE_C_FLAGS ${flags_of_type} CAUCUS_WITH_SIMGRID
+                          CAUCUS_LTO)
+        list(APPEND same "-D${name}=${${name}}")
+    endforeach()
+    add_custom_command(OUTPUT "${profile}/done" VERBATIM COMMENT "Profile of the simulator"
+                       COMMAND "${CMAKE_COMMAND}" "-DSOURCE=${CMAKE_SOURCE_DIR}" "-DINTO=${profile}"
+                               "-DFLAGS=${same}" -P "${CMAKE_SOURCE_DIR}/sim/cmd/profile.cmake")
+    add_custom_target(caucus_profile DEPENDS "${profile}/done")
 endif()
 foreach(name IN LISTS simulator)
     if(by_profile)
@@ -298,7 +264,7 @@ caucus_executable(caucus-sim sim/cmd/main.c caucus_commands)
 target_link_options(caucus-sim PRIVATE ${whole_program} ${tuned})
 caucus_executable(caucus-report analysis/main.c caucus_campaign_report caucus_tune_report caucus_serve
                   caucus_verify_report caucus_analysis caucus_cli)
-caucus_executable(caucus-run real-backend/run/main.c caucus_run ${CMAKE_THREAD_LIBS_INIT})
+caucus_executable(caucus-run real-backend/run/main.c caucus_run)
 caucus_executable(caucus-testbed real-backend/testbed/main.c caucus_testbed)
 
 # The SimGrid engine, which caucus-sim loads on demand from its own directory or from where it is installed.
@@ -345,8 +311,6 @@ include(real-backend/dist/install.cmake)
 
 if(CAUCUS_DEB)
     include(real-backend/dist/deb.cmake)
-elseif(CAUCUS_TESTS AND CMAKE_VERSION VERSION_LESS 3.19)
-    caucus_left_out("the tests" "they need CMake 3.19 or newer")
 elseif(CAUCUS_TESTS AND NOT CUNIT_FOUND)
     caucus_left_out("the tests" "${CUNIT_PROBLEM}")
 elseif(CAUCUS_TESTS)

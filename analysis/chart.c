@@ -7,6 +7,10 @@
 #include <inttypes.h>
 #include <math.h>
 
+static const unsigned char chart_gp[] = {
+#embed "chart.gp" suffix(, 0)
+};
+
 enum { AXIS = 56, LEGEND_ROW = 20, LEGEND_MAX = 60, DIVIDER = 10, LABEL_LEAST = 12 }; /* pixels */
 enum { HEADING = 8 };
 #define LETTER 6.3 /* the width of one in the legend, roughly */
@@ -225,7 +229,7 @@ static void write_chart(FILE *settings, FILE *data, void *of)
 int chart_draw(struct chart *chart, struct plot plot, const char *gnuplot, const char *dir,
                char **reterr_why)
 {
-    plot.template = analysis_chart_gp;
+    plot.template = chart_gp;
     fprintf(chart->settings, "plot_name = '%s'\n", plot.name);
     int rc = plot_write(plot, write_chart, chart, gnuplot, dir, reterr_why);
     free(chart->settings_text);

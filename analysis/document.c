@@ -8,6 +8,7 @@
 #include "analysis/services.h"
 #include "analysis/sheet.h"
 #include "core/cli/options.h"
+#include "core/driver/advisories.h"
 #include "core/driver/redact.h"
 #include "core/driver/report/account.h"
 #include "core/driver/report/brief.h"
@@ -352,13 +353,19 @@ static void add_steps(struct output *out, const struct run_node *node)
 
 /* ---- updates ---- */
 
-static void add_update(struct output *out, const struct run_node *node,
+static void add_update(struct output *out, const struct run *run, const struct run_node *node,
                        const struct run_update *update)
 {
     const char *result = run_update_result(node, update);
     output_cell(out, "%s", node->name);
     output_cell(out, "%s", update->id);
-    output_cell(out, "%s", update->title)->hint = update->description;
+    struct output_cell *title = output_cell(out, "%s", update->title);
+    title->hint = update->description;
+    if (update->security) {
+        STRV advisories = {0}, cves = {0};
+        cau_advisories_split(update->advisories, &advisories, &cves);
+        title->note = cau_advisories_describe(&advisories, &cves);
+    }
     if (*update->previous != '\0') {
         output_cell(out, "%s -> %s", update->previous, update->version);
     } else {
@@ -379,6 +386,18 @@ static void add_update(struct output *out, const struct run_node *node,
         output_cell(out, "-");
     }
     output_cell(out, "%s", !*update->installed ? "not known" : update->restart ? "required" : "no");
+    output_cell(out, "%s",
+                *update->installed ? run_word_time(run, update->at_ms, (char[32]){0}) : "-");
+}
+
+static bool has_unmarked_package(const struct run *run)
+{
+    for (size_t i = 0; !run->rollback && i < run->update_count; i++) {
+        if (*run->updates[i].package != '\0' && !run->updates[i].security) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void add_updates(struct output *out, const struct run *run)
@@ -389,20 +408,24 @@ static void add_updates(struct output *out, const struct run *run)
         output_paragraph(out, "No update was offered to any node.");
         return;
     }
-    output_table(out, name, "Node|Update|Title|Version|Download|Installation|#Error code|Restart");
+    output_table(out, name,
+                 "Node|Update|Title|Version|Download|Installation|#Error code|Restart|Time");
     for (size_t n = 0; n < run->node_count; n++) {
         const struct run_node *node = &run->nodes[n];
         for (size_t i = node->first_update; i; i = run->updates[i - 1].next) {
-            add_update(out, node, &run->updates[i - 1]);
+            add_update(out, run, node, &run->updates[i - 1]);
         }
         for (size_t i = 0; i < node->removal_count; i++) {
             CAU_OWNED char *change = xasprintf("%s -> none", node->removals[i].version);
             const char *const cells[] = {
-                node->name, node->removals[i].name, "-", change, "-", "removed", "-", "-"};
+                node->name, node->removals[i].name, "-", change, "-", "removed", "-", "-", "-"};
             for (size_t k = 0; k < ARRAY_SIZE(cells); k++) {
                 output_cell(out, "%s", cells[k]);
             }
         }
+    }
+    if (has_unmarked_package(run)) {
+        output_paragraph(out, CAU_SECURITY_UNKNOWN);
     }
     for (size_t n = 0; n < run->node_count; n++) {
         if (run->nodes[n].undo_obstacle != NULL) {
@@ -465,12 +488,14 @@ static bool is_default(const struct run_fact *fact, const struct cau_option *opt
                                      : *fact->value == '\0' || streq(fact->value, "false"));
 }
 
-static void add_options(struct output *out, const struct run_facts *facts, bool defaults)
+static void add_options(struct output *out, const struct run *run, const struct run_facts *facts,
+                        bool defaults)
 {
     for (size_t i = 0; i < facts->count; i++) {
         const struct run_fact *fact = &facts->list[i];
         const struct cau_option *option = cau_option_find(fact->name);
-        if (is_default(fact, option) != defaults) {
+        if (is_default(fact, option) != defaults ||
+            (run->is_patroni && streq(fact->name, "stop_cluster_stack"))) {
             continue;
         }
         output_field(out, fact->name, "%s", *fact->value ? fact->value : "(empty)");
@@ -490,11 +515,11 @@ static void add_settings(struct output *out, const struct run *run, const char *
     if (run->parameters.count > 0) {
         output_heading(out, "Run parameters");
         output_paragraph(out, "`caucus policy explain NAME` describes an option in full.");
-        add_options(out, &run->parameters, false);
+        add_options(out, run, &run->parameters, false);
         output_fold(out, "The other options, which had their default values");
         output_paragraph(out, "A plug-in finds and installs updates, for example with apt. Some "
                               "options exist only for compatibility with Windows.");
-        add_options(out, &run->parameters, true);
+        add_options(out, run, &run->parameters, true);
         output_fold(out, NULL);
     }
     if (run->versions.count > 0) {
@@ -504,7 +529,7 @@ static void add_settings(struct output *out, const struct run *run, const char *
                          "decision logic (core) and of its file formats. A simulation also has "
                          "its engine, the seed of its random numbers, and its number in a "
                          "series of runs.");
-        add_options(out, &run->versions, false);
+        add_options(out, run, &run->versions, false);
     }
 }
 

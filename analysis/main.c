@@ -120,6 +120,7 @@ static const struct cau_command command = {
              "report list CLUSTER\n"
              "report show CLUSTER [RUN]\n"
              "report export CLUSTER [RUN] --out DIR\n"
+             "report audit CLUSTER... --package NAME|--advisory ID|--cve ID\n"
              "report keep CLUSTER [N]",
     .about = "Creates a report from the run directory DIR, which is written by `caucus simulate` "
              "or `caucus run`.\n"

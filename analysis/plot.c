@@ -132,6 +132,10 @@ static char *picture_clean(const char *svg, const struct plot *plot)
         const char *title = starts_with(at, "<title>") ? strstr(at, end) : NULL;
         if (title) {
             at = title + strlen(end);
+        } else if (starts_with(at,
+                               "]]>")) { /* gnuplot does not escape ">", but XML needs it here */
+            fputs("]]&gt;", to);
+            at += strlen("]]>");
         } else if (starts_with(at, family)) {
             fprintf(to, "%s, Verdana, Arial, sans-serif", family);
             at += strlen(family);

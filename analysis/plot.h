@@ -14,24 +14,11 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* The templates, NUL-terminated; made from the .gp files of the same names by the build. */
-extern const unsigned char analysis_chart_gp[];
-extern const unsigned char analysis_quorum_gp[];
-extern const unsigned char analysis_campaign_length_gp[];
-extern const unsigned char analysis_campaign_outcomes_gp[];
-extern const unsigned char analysis_campaign_risk_gp[];
-extern const unsigned char analysis_campaign_sensitivity_gp[];
-extern const unsigned char analysis_campaign_convergence_gp[];
-extern const unsigned char analysis_campaign_heat_gp[];
-extern const unsigned char analysis_campaign_sweep_gp[];
-extern const unsigned char analysis_tradeoff_tradeoff_gp[];
-extern const unsigned char analysis_tune_front_gp[];
-
 struct plot {
-    const char *name;        /* "timeline": the picture becomes DIR/timeline.svg */
-    const char *title;       /* for those who cannot see it, like the next */
-    const char *description; /* NULL: the template's first comment */
-    const unsigned char *template;
+    const char *name;              /* "timeline": the picture becomes DIR/timeline.svg */
+    const char *title;             /* for those who cannot see it, like the next */
+    const char *description;       /* NULL: the template's first comment */
+    const unsigned char *template; /* an embedded .gp file, NUL-terminated */
     const char *settings, *data;
     bool png; /* also as DIR/NAME.png; the template draws by `load dir.'/terminal.gp'` */
 };

@@ -8,6 +8,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+static const unsigned char quorum_gp[] = {
+#embed "quorum.gp" suffix(, 0)
+};
+
 enum { WIDTH = 1200, HEIGHT = 340, LEFT = 160, RIGHT = 260, TOP = 62, BOTTOM = 56, MARGIN = 14 };
 enum { TEXT_MAX = 110 };
 
@@ -132,7 +136,6 @@ static void write_all(FILE *settings, FILE *data, void *of)
 int quorum_draw(const struct run *run, const char *gnuplot, const char *dir, char **reterr_why)
 {
     CAU_OWNED char *title = quorum_sentence(run);
-    return plot_write(
-        (struct plot){.name = "quorum", .title = title, .template = analysis_quorum_gp}, write_all,
-        &run, gnuplot, dir, reterr_why);
+    return plot_write((struct plot){.name = "quorum", .title = title, .template = quorum_gp},
+                      write_all, &run, gnuplot, dir, reterr_why);
 }

@@ -189,6 +189,8 @@ static struct run_update *update_of(struct reader *reader, struct run_node *node
                                   .description = json_text(reader, object, "UpdateDescription"),
                                   .previous = read_version(reader, object, "PreviousVersion"),
                                   .version = read_version(reader, object, "Version"),
+                                  .package = json_text(reader, object, "PackageName"),
+                                  .advisories = "",
                                   .staged = "",
                                   .installed = "",
                                   .cause = ""};
@@ -207,6 +209,22 @@ static void take_cause(struct reader *reader, struct run_update *update, const c
     }
 }
 
+/* A later record may know more, because apt has the changelog only after the download. */
+static void read_advisories(struct reader *reader, struct run_update *update, const cJSON *object)
+{
+    static const char *const keys[] = {"Advisories", "Cves"};
+    CAU_TEXT(ids);
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        JSON_FOR_EACH (id, json_get_array(object, keys[i])) {
+            cau_text_item(&ids, " ", "%s", cJSON_IsString(id) ? id->valuestring : "");
+        }
+    }
+    update->security |= json_get_bool(object, "Security");
+    if (ids.size > 0) {
+        update->advisories = run_memory_text(reader->run->memory, ids.data);
+    }
+}
+
 /* The last result counts; how often it was tried is counted beside it. */
 static int take_update(struct reader *reader, const cJSON *object, int64_t at)
 {
@@ -218,6 +236,7 @@ static int take_update(struct reader *reader, const cJSON *object, int64_t at)
     const char *type = json_text(reader, object, "Type");
     const char *result = json_text(reader, object, "UpdateResultCode");
     update->at_ms = at;
+    read_advisories(reader, update, object);
     if (strcmp(type, cau_word(&cau_words_record, CAU_REC_UPDATE_INFO)) == 0) {
         return 0;
     }

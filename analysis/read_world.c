@@ -259,6 +259,7 @@ int reader_sites(struct reader *reader)
 {
     struct run *run = reader->run;
     JSON_OWNED *context = run_read_json(reader->dir, CAU_CONTEXT_FILE);
+    run->is_patroni = json_get_bool(context, "Patroni");
     for (size_t i = 0; i < run->node_count; i++) {
         if (*run->nodes[i].site == '\0') {
             run->nodes[i].site =

@@ -56,13 +56,15 @@ struct run_update {
     int64_t at_ms;
     const char *id, *title, *description;
     const char *previous, *version; /* of its package; "none" = not installed, "" = unknown */
+    const char *package;            /* its name, or "" */
+    const char *advisories;         /* see core/driver/advisories.h */
     const char *staged, *installed; /* result words, "" when it did not come to that */
     int64_t error;                  /* the installer's code of the last result */
     const char *cause;              /* why it failed last, as its node said it, or "" */
     const char **log;               /* the installer's last lines then */
     size_t log_count;
     uint32_t installs; /* results of an installation, all attempts */
-    bool restart;
+    bool restart, security;
     size_t next; /* 1 + index of the node's next update, 0 = none */
 };
 
@@ -172,6 +174,7 @@ struct run {
     const char *cluster, *run_id, *scenario, *assumed; /* "" when not known */
     const char *status;                                /* of the whole run; "" while it has none */
     const char *reason, *why, *event;                  /* as of a node */
+    bool is_patroni;                                   /* by its context */
     bool quorum_lost; /* while the run had the lock, says its result */
     const char *zero; /* the zero point as written in UTC */
     int64_t zero_utc_ms;

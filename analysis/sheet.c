@@ -109,10 +109,13 @@ int sheet_output(struct output *out, const struct run *run, const struct cau_rep
     if (missing != NULL) {
         output_paragraph(out, "There are no pictures: %s.", missing);
     } else {
-        error = output_figure(
-            out, dir, "timeline",
-            "The coordinator drives the run. A drain moves services away, and failback returns "
-            "them. A fenced node was switched off by the cluster.");
+        error =
+            output_figure(out, dir, "timeline",
+                          run->is_patroni ? "The coordinator drives the run. A drain hands the "
+                                            "primary over, and stops Patroni."
+                                          : "The coordinator drives the run. A drain moves "
+                                            "services away, and failback returns "
+                                            "them. A fenced node was switched off by the cluster.");
     }
     if (run->incomplete != NULL) {
         output_paragraph(out, "%s.", run->incomplete);

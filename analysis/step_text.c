@@ -28,8 +28,6 @@ static const char *const phrases[][2] = {
     {"failback=NoFailback", ", leaving resources where they are"},
     {"failback=Immediate", ", moving all resources back"},
     {"failback=KeepPromoted", ", moving resources back except for primaries"},
-    {"hold", ", keeping primaries where they are"},
-    {"release", ", letting primaries move again"},
     {"stack-stopped", ", with Pacemaker and Corosync stopped"},
     {"restart", ", restart required"},
     {"restart-pending", ", still has to restart"},

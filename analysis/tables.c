@@ -3,6 +3,7 @@
  */
 #include "analysis/tables.h"
 
+#include "core/driver/advisories.h"
 #include "core/util/alloc.h"
 #include "core/util/csv.h"
 
@@ -187,6 +188,20 @@ static void update_columns(struct writer *w, struct row row)
     put_bool(w, "restart", update->restart, "It required a restart.");
     put_text(w, "cause", update->cause,
              "Cause of its last failure, as the node reported it; or empty.");
+    STRV advisories = {0}, cves = {0};
+    cau_advisories_split(update->advisories, &advisories, &cves);
+    CAU_OWNED char *advisory_list = strv_join(&advisories, " "), *cve_list = strv_join(&cves, " ");
+    put_cell(w, "time", "UTC", run_word_stamp(row.run, update->at_ms, (char[32]){0}),
+             "Time of its last record.");
+    put_text(w, "package", update->package, "Name of its package, or empty.");
+    put_text(w, "old_version", update->previous,
+             "The version that it replaces; none: not installed; empty: not known.");
+    put_text(w, "new_version", update->version, "Its version; none: removed; empty: not known.");
+    put_bool(w, "security", update->security ? 1 : RUN_NO_TIME,
+             "It is a security fix; empty: not known.");
+    put_text(w, "advisories", advisory_list,
+             "Its advisories, separated by blanks; empty: not known.");
+    put_text(w, "cves", cve_list, "Its CVE numbers, separated by blanks; empty: not known.");
 }
 
 static void error_columns(struct writer *w, struct row row)
@@ -318,7 +333,8 @@ static void update_rows(struct writer *w, const struct run *run)
 {
     for (size_t i = 0; i < run->node_count; i++) {
         for (size_t at = run->nodes[i].first_update; at; at = run->updates[at - 1].next) {
-            put_row(w, (struct row){.node = &run->nodes[i], .item = &run->updates[at - 1]});
+            put_row(
+                w, (struct row){.run = run, .node = &run->nodes[i], .item = &run->updates[at - 1]});
         }
     }
 }

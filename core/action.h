@@ -29,6 +29,7 @@ enum cau_action_kind {
                             ones there */
     CAU_ACT_RAISE_LEVEL, /* the cluster's software is new on all nodes: use what only it knows */
     CAU_ACT_GATE, /* ask the gates about `node`; `mode` 0: before it leaves, 1: after it is back */
+    CAU_ACT_BAN,  /* give the copy of service `target` on `node` the ban `mode`, an enum cau_ban */
     CAU_ACT_KINDS
 };
 
@@ -36,13 +37,6 @@ enum cau_install {
     CAU_INSTALL_PLAIN,
     CAU_INSTALL_STACK_STOPPED, /* the executor stops Pacemaker and Corosync first, and starts them
                                   again whatever happens [SPEC 9.8] */
-};
-
-/* What a RESUME does about the primaries of the node's replicas [SPEC 9.12]. */
-enum cau_hold {
-    CAU_HOLD_KEEP,
-    CAU_HOLD_SET,     /* in the write that ends the standby, where cau_hold_is_needed() */
-    CAU_HOLD_RELEASE, /* where cau_hold_may_end() */
 };
 
 /* How progress in a buffer differs from what the buffer held at the lock write before: in the first
@@ -61,7 +55,7 @@ struct cau_action {
     uint8_t kind;  /* enum cau_action_kind */
     uint8_t plugin;
     uint8_t mode;
-    uint8_t hold;          /* RESUME: enum cau_hold */
+    bool bans_copies;      /* SUSPEND: the same write has the bans of cau_drain_bans_copy() */
     bool others_out;       /* SUSPEND: other nodes may be out in their turn [SPEC 9.14] */
     bool clear_failures;   /* RESUME: first clear the failures that are on record for the node */
     uint8_t excused;       /* GATE: enum cau_check_kind: these are not asked [SPEC 10.3] */
@@ -70,7 +64,7 @@ struct cau_action {
     uint64_t epoch;
     uint64_t id;
     /* CANCEL: operation id; ACK: request id; SUSPEND: 0, or 1 + a marked node, to which the
-     * services of its mark should move [SPEC 10.8] */
+     * services of its mark should move [SPEC 10.8]; BAN: the service's id */
     uint64_t target;
     uint64_t boot_id;                       /* RESTART */
     cau_msec deadline;                      /* by when the result must be there */

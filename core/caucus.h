@@ -14,7 +14,7 @@
 
 #include <stddef.h>
 
-#define CAU_CORE_VERSION     42u /* rises when equal inputs may give other decisions */
+#define CAU_CORE_VERSION     44u /* rises when equal inputs may give other decisions */
 #define CAU_PROGRESS_VERSION 2u  /* this and the one before can be read */
 
 struct cau_core;
@@ -38,6 +38,7 @@ struct cau_status_run {
     cau_msec began; /* the run, a predecessor's part included; 0 before START */
     cau_msec
         rests_until; /* it has let go of the cluster; CAU_NEVER: for another coordinator; 0: not */
+    cau_msec will_rest_until; /* the same, but already while it stores its report for the rest */
     uint64_t epoch;
     uint32_t nodes_done, nodes_failed;
     uint32_t canary_count; /* with CAU_CANARY_AUTO: 0 until the first scans are over */
@@ -45,7 +46,7 @@ struct cau_status_run {
     uint8_t state;         /* enum cau_run_state */
     uint8_t status;        /* enum cau_status, once ENDED */
     uint8_t why;           /* enum cau_reason */
-    uint8_t rests_for;     /* enum cau_reason: WindowClosed, HandOver, GateClosed or NotNow */
+    uint8_t rests_for;     /* enum cau_reason: WindowClosed, HandOver, or who says "not now" */
     uint8_t windows_lost;  /* in a row, to the last two of these */
     bool touched;          /* the lock was taken: something in the cluster was changed */
     bool no_witness;       /* the cluster has one, but it did not vote in the latest view */
@@ -100,8 +101,6 @@ uint8_t cau_progress_stopping(const void *data, size_t size);
 
 /* Does it record that writes may have been lost? [SPEC 9.25] */
 bool cau_progress_notes_loss(const void *data, size_t size);
-/* Is there one that does not? `recover` stores none, and reports a loss at once. */
-bool cau_progress_omits_loss(const void *data, size_t size);
 
 /* Is it about these nodes? A digest of 0 is not known, and fits any. */
 bool cau_progress_fits(const void *data, size_t size, uint32_t node_count, uint32_t nodes_digest);
@@ -110,6 +109,7 @@ bool cau_progress_fits(const void *data, size_t size, uint32_t node_count, uint3
 struct cau_rest {
     struct cau_guid run;
     cau_msec began;   /* the run */
+    uint32_t epoch;   /* of the coordinator that has stored it, or 0 */
     uint16_t number;  /* of this rest, from 1 */
     bool handed_over; /* it waits for another coordinator, not for a window */
 };

@@ -107,7 +107,7 @@ void cau_check_node(const struct cau_core *core, const struct cau_node *node)
     assert(IMPLIES(epoch->first_scan, (!epoch->in_turn) & (state <= CAU_NODE_STAGING)));
     assert(IMPLIES(node->step.returned, (state == CAU_NODE_RESUMING) & !cau_is_suspended(node)));
     assert(IMPLIES(cau_restart_ordered(node) | stored->gates_owed,
-                   stored->begun | core->lock.took_over));
+                   cau_was_worked_on(node) | core->lock.took_over));
     if (epoch->dropped | node->attempt.inherited | node->attempt.drain_unproven |
         node->step.stack_stopped | node->local.result_owed | cau_is_left_suspended(node) |
         stored->stopped) {

@@ -74,6 +74,7 @@ int cau_init(struct cau_core *core, const struct cau_plan *plan, const char **re
     core->failover_since = CAU_NEVER;
     core->lock.at = CAU_NEVER;
     core->lock.tell_at = CAU_NEVER;
+    cau_bans_forget(core);
     return 0;
 }
 
@@ -88,6 +89,8 @@ static void take_result(struct cau_core *core, const struct cau_result *result,
         cau_run_report_result(core, result);
     } else if (result->id == core->level_op) {
         cau_level_result(core, result);
+    } else if (result->id == core->bans.op) {
+        cau_bans_result(core, result, ret);
     } else if (node == 0xFFFFu) {
         cau_lock_result(core, result, ret);
     } else if (node < core->plan.node_count) {
@@ -153,6 +156,7 @@ void cau_step(struct cau_core *core, const struct cau_event *event, struct cau_a
             core->more = true;
             break; /* the rest follows in the next step, deadline now */
         }
+        cau_bans_advance(core, ret);
         cau_run_advance(core, ret);
         if (core->dirty_head == CAU_NONE && !core->more) { /* one write for all that wants one */
             cau_lock_advance(core, ret);
@@ -177,6 +181,7 @@ void cau_status_of_run(const struct cau_core *core, struct cau_status_run *ret)
 {
     ret->run = core->run;
     ret->began = core->start;
+    ret->will_rest_until = core->state == CAU_RUN_RESTING ? core->rest_until : 0;
     ret->rests_until = cau_rest_reached(core) ? core->rest_until : 0;
     ret->rests_for = core->rest_held_by != CAU_WHY_NONE ? core->rest_held_by : core->rest_why;
     ret->windows_lost = core->windows_lost;
@@ -207,7 +212,10 @@ void cau_status_of_node(const struct cau_core *core, uint32_t index, struct cau_
     ret->attempts = node->attempts;
     bool gone = node->gone_since != CAU_NEVER && !cau_restart_ordered(node);
     ret->gone_since = gone ? node->gone_since : 0;
-    ret->gone_until = gone && !cau_final(node->state) ? node->queue.timer : CAU_NEVER;
+    ret->gone_until = CAU_NEVER;
+    if (gone && !cau_final(node->state) && core->now < cau_down_limit(core, node)) {
+        ret->gone_until = cau_down_limit(core, node);
+    }
 }
 
 /* FNV-1a over 64-bit words, from `now` to the tally; the plan is not state. */

@@ -20,7 +20,7 @@ enum cau_result_code {
     CAU_RC_OK,
     CAU_RC_FAILED,    /* it was done and went wrong; `error` says how */
     CAU_RC_REFUSED,   /* LOCK_WRITE: the value was another one (see `lock`); SUSPEND: nothing was
-                         written; PRE_SCRIPT, GATE: not now */
+                         written; PRE_SCRIPT, GATE: not now; BAN: the cluster rejects the write */
     CAU_RC_NO_QUORUM, /* LOCK_*: the store does not answer with quorum */
     CAU_RC_STALE,     /* the executor knows a newer (owner, epoch) */
     CAU_RC_DEGRADED,  /* SUSPEND: refused because storage is degraded [CAU 1.3] */
@@ -81,6 +81,7 @@ struct cau_result {
     const void *progress; /* LOCK_READ */
     size_t progress_size;
     struct cau_lock lock; /* LOCK_*: the value the store holds now */
+    uint64_t seen_epoch;  /* LOCK_READ: the highest that a reachable node remembers, or 0 */
     uint32_t update_count;
     int32_t error;
     uint32_t service; /* SUSPEND: the one that `why` is about, or 0 */

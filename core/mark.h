@@ -23,10 +23,11 @@ static inline bool cau_mark_names_culprit(uint8_t why)
     return why == CAU_WHY_KERNEL_FAILED || why == CAU_WHY_INSTALL_UNFINISHED;
 }
 
-/* Is it the reason of a node that was not back in the cluster in time after its restart? */
+/* Is it the reason of a node that was not back in time after its restart? */
 static inline bool cau_why_is_late_return(int why)
 {
-    return why == CAU_WHY_REBOOT_TIMEOUT || why == CAU_WHY_NOT_REJOINED;
+    return why == CAU_WHY_REBOOT_TIMEOUT || why == CAU_WHY_NOT_REJOINED ||
+           why == CAU_WHY_UNREACHABLE_AFTER_RESTART;
 }
 
 /* The kinds of check that a run applies to a node, as a set of bits. */

@@ -6,14 +6,16 @@
 
 #include <string.h>
 
-#define FLAGS_AT  6u
-#define POLICY_AT 24u
-#define START_AT  32u
-#define NODES_AT  40u
-#define NOTES_AT  44u
-#define STOP_AT   48u
-#define RESTS_AT  49u
-#define NAMED_AT  52u
+#define FLAGS_AT   6u
+#define POLICY_AT  24u
+#define START_AT   32u
+#define NODES_AT   40u
+#define NOTES_AT   44u
+#define STOP_AT    48u
+#define RESTS_AT   49u
+#define NAMED_AT   52u
+#define EPOCH_AT   60u
+#define VERSION_AT 4u
 
 static bool has_head(const void *data, size_t size)
 {
@@ -63,11 +65,6 @@ bool cau_progress_notes_loss(const void *data, size_t size)
     return has_head(data, size) && (number_at(data, NOTES_AT, 4) & CAU_NOTE_LAGGING_PROMOTED) != 0;
 }
 
-bool cau_progress_omits_loss(const void *data, size_t size)
-{
-    return has_head(data, size) && !cau_progress_notes_loss(data, size);
-}
-
 bool cau_progress_fits(const void *data, size_t size, uint32_t node_count, uint32_t nodes_digest)
 {
     if (!has_head(data, size) || number_at(data, NODES_AT, 4) != node_count) {
@@ -82,8 +79,10 @@ bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret)
     if (!has_head(data, size) || (number_at(data, FLAGS_AT, 2) & HEAD_RESTING) == 0) {
         return false;
     }
+    bool has_epoch = size >= HEAD_SIZE && number_at(data, VERSION_AT, 2) > 1;
     *ret = (struct cau_rest){.run = {number_at(data, RUN_AT, 8), number_at(data, RUN_AT + 8, 8)},
                              .began = (cau_msec)number_at(data, START_AT, 8),
+                             .epoch = has_epoch ? (uint32_t)number_at(data, EPOCH_AT, 4) : 0,
                              .number = (uint16_t)number_at(data, RESTS_AT, 2),
                              .handed_over = (number_at(data, FLAGS_AT, 2) & HEAD_HANDED_OVER) != 0};
     return true;

@@ -62,6 +62,12 @@ static inline bool cau_refusal_is_final(uint8_t why)
     return cau_reason_has(why, CAU_REASON_FINAL);
 }
 
+/* Is it the reason of a node that the run could not begin, because it was down or out of reach? */
+static inline bool cau_why_is_absence_at_start(int why)
+{
+    return why == CAU_WHY_OFFLINE_AT_START || why == CAU_WHY_UNREACHABLE_AT_START;
+}
+
 /* Does its message name a service or another node? */
 static inline bool cau_why_has_details(uint8_t why)
 {

@@ -46,7 +46,14 @@ enum cau_intent {
 /* Where an operation stands whose success (of a restart: whose failure) only views can prove. */
 enum cau_phase { CAU_PHASE_READY, CAU_PHASE_SENT, CAU_PHASE_PROOF, CAU_PHASE_PAUSE };
 
-/* The next five enumerations are part of the progress format. */
+/* The next six enumerations are part of the progress format. */
+
+/* What the run may have done to a node in any attempt, as a set of bits. */
+enum cau_work {
+    CAU_WORK_DRAIN = 1 << 0, /* a suspend was sent, and is not known to have had no effect */
+    CAU_WORK_INSTALL = 1 << 1,
+    CAU_WORK_RESTART = 1 << 2,
+};
 
 /* Who has taken a node out of service, as far as its turn goes by that. */
 enum cau_out {
@@ -148,6 +155,7 @@ struct cau_row { /* one update of one node */
 struct cau_node_stored {
 #define STORED_FLAG(name, bit) bool name;
 #include "core/stored_flags.def"
+    uint8_t work;         /* enum cau_work */
     uint8_t out;          /* enum cau_out */
     uint8_t reboot;       /* enum cau_reboot */
     uint8_t restart_need; /* enum cau_restart_need */
@@ -155,7 +163,7 @@ struct cau_node_stored {
     uint8_t watch;        /* enum cau_watch */
     uint8_t checks_due;   /* enum cau_check_kind: those that `unchecked` stands for */
     uint8_t waited_for;   /* enum cau_reason: what held it up in earlier windows [SPEC 2.14], */
-    uint8_t reserved[2];
+    uint8_t reserved[1];
     uint32_t waited_s;  /* and for how many seconds */
     uint32_t trouble_s; /* when it first failed or went down: 1 + seconds into the run, or 0 */
 };
@@ -170,15 +178,14 @@ struct cau_node_local {
     bool unrecovered;       /* its services did not come back in time */
     bool on_trial;          /* it was marked when the order was made [SPEC 10.3] */
     bool mark_was_deleted;  /* and the services of that mark were deleted then */
-    bool was_canary;
-    bool installed_unseen; /* an installation was begun whose result never came */
-    bool booted;           /* it has booted since it was first worked on */
-    bool fix_offered;      /* a scan has listed a later version of a likely culprit */
-    bool can_complete;     /* a scan has offered to complete an unfinished package */
-    bool had_further_turn; /* for updates that were withheld in its first one */
-    uint8_t retry;         /* enum cau_retry_phase */
-    uint8_t allowed;       /* enum cau_allowed_suspects: the mode of its latest scan */
-    uint8_t recorded;      /* cau_facts_code() of its last CAU_REC_NODE_FACTS, or 0 */
+    bool installed_unseen;  /* an installation was begun whose result never came */
+    bool booted;            /* it has booted since it was first worked on */
+    bool fix_offered;       /* a scan has listed a later version of a likely culprit */
+    bool can_complete;      /* a scan has offered to complete an unfinished package */
+    bool had_further_turn;  /* for updates that were withheld in its first one */
+    uint8_t retry;          /* enum cau_retry_phase */
+    uint8_t allowed;        /* enum cau_allowed_suspects: the mode of its latest scan */
+    uint8_t recorded;       /* cau_facts_code() of its last CAU_REC_NODE_FACTS, or 0 */
 };
 
 /* Until the lock is taken anew: after a takeover, a replay or a rest. */
@@ -222,7 +229,7 @@ struct cau_node_attempt {
     bool install_unknown;   /* an installation gave no result, so a restart may be owed */
     bool inherited;         /* and that installation was a predecessor's */
     bool watched;           /* the last canary: it stays at the gates for canary_soak */
-    bool begun_before;      /* `begun` before the suspend in flight */
+    bool drained_before;    /* CAU_WORK_DRAIN before the suspend in flight */
     bool is_further;        /* it begins the further turn of SPEC 10.8 */
     bool gates_passed;      /* after the node's return */
     bool check_skipped;     /* its services could not be judged, or a stop has cut its soak short */
@@ -330,7 +337,7 @@ struct cau_node {
     uint8_t restart_cause; /* enum cau_reason: why the command to restart failed, if known */
     uint8_t boot, soft;    /* enum cau_boot, cau_soft_boot: of the last restart */
     uint8_t refusal;       /* enum cau_reason: the what-if's last */
-    uint8_t held_by;       /* enum cau_reason: GateClosed or NotNow, while not_now_since is set */
+    uint8_t held_by;       /* enum cau_reason: who last said "not now", if not_now_since is set */
     uint8_t reserved[6];
 };
 
@@ -362,6 +369,20 @@ struct cau_lock_state {
     bool tell;   /* progress was made that a successor should know of */
     bool foreign_seen;
     bool took_over; /* the progress of a predecessor was taken in */
+    uint8_t reserved[3];
+};
+
+/* The writes of bans: run/bans.c. */
+struct cau_ban_state {
+    uint64_t op;
+    cau_msec ended_at;      /* of the last write */
+    cau_msec retry_at;      /* after a write that has failed, or 0 */
+    cau_msec reviewed_at;   /* when a view was last requested for a fresh score */
+    cau_msec waiting_since; /* the end of the run, or its rest, has waited since; or CAU_NEVER */
+    cau_msec wake_at;       /* or CAU_NEVER */
+    uint32_t node, service; /* of the last write */
+    uint32_t node_count;    /* nodes with a copy that has or needs a ban */
+    bool refused;           /* the cluster has rejected a write */
     uint8_t reserved[3];
 };
 
@@ -420,6 +441,7 @@ struct cau_core {
     struct cau_guid run;
     struct cau_guid abandoned_run; /* whose lock and progress this run has replaced */
     struct cau_lock_state lock;
+    struct cau_ban_state bans;
     struct cau_votes votes;
     uint32_t dirty_head, dirty_tail;
     uint32_t heap_count;
@@ -529,6 +551,14 @@ static inline uint32_t cau_canary_count(const struct cau_core *core)
 static inline cau_msec cau_begin_until(const struct cau_core *core)
 {
     return cau_msec_add(core->start, core->plan.policy.begin_until_ms);
+}
+static inline bool cau_was_worked_on(const struct cau_node *node)
+{
+    return node->stored.work != 0;
+}
+static inline bool cau_had_work(const struct cau_node *node, unsigned kinds)
+{
+    return (node->stored.work & kinds) != 0;
 }
 static inline bool cau_is_suspended(const struct cau_node *node)
 {

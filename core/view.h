@@ -20,6 +20,28 @@ enum cau_standby {
     CAU_STANDBY_OTHER, /* by somebody else, before or beside us */
 };
 
+/* The constraint that keeps an outdated copy of a database from being promoted [SPEC 9.24]. */
+enum cau_ban {
+    CAU_BAN_NONE,
+    CAU_BAN_PROMOTION,
+    CAU_BAN_INSTANCE, /* the copy may not even run */
+    CAU_BAN_WAIVED,   /* a person has accepted the loss of writes */
+};
+
+static inline bool cau_ban_is_in_force(uint8_t ban)
+{
+    return ban == CAU_BAN_PROMOTION || ban == CAU_BAN_INSTANCE;
+}
+
+/* What an outdated copy is waiting for. Of a node's copies, the last one in this list counts. */
+enum cau_ban_wait {
+    CAU_BAN_WAIT_NONE, /* it does not run */
+    CAU_BAN_WAIT_PRIMARY,
+    CAU_BAN_WAIT_CATCH_UP, /* it is measured to be behind */
+    CAU_BAN_WAIT_EVIDENCE, /* a measurement, or a fresh score */
+    CAU_BAN_WAIT_REBUILD,  /* it has skipped writes, so only a person can repair it */
+};
+
 struct cau_node_facts {
     uint64_t boot_id;   /* differs after each boot; 0 = not known */
     uint64_t lock_mark; /* cau_lock_mark of the lock in the node's own copy of the store, as of
@@ -29,6 +51,7 @@ struct cau_node_facts {
     cau_msec fenced_at; /* when the cluster last switched it off, UTC; 0 = not known to have */
     cau_msec monitor_failed_at; /* of monitor_failed, by the cluster's clock; 0 = not known */
     cau_msec failing_at;        /* likewise, of the latest failure of failing_service */
+    cau_msec ban_review_at;     /* banned_copy gets a fresh score then; 0 = none is awaited */
     uint32_t node;              /* index in the plan */
     uint32_t roles;             /* roles active on it */
     uint32_t roles_promoted;    /* those of them in the promoted role */
@@ -48,6 +71,8 @@ struct cau_node_facts {
     uint32_t migration_failed; /* has failed a live migration since its note, on any node */
     uint32_t changed_service;  /* that `change` is about */
     uint32_t service_waiting;  /* is down, and would run if we ended the node's standby */
+    uint32_t banned_copy;      /* its copy on it has or needs a ban [SPEC 9.24] */
+    uint32_t ban_due;          /* its copy on it has another ban than `ban_wanted` */
     uint32_t awaits_primary;   /* has no primary, and an outdated copy on it [SPEC 9.24] */
     uint32_t promoted_outdated; /* its outdated copy on it has been promoted [SPEC 9.25] */
     uint32_t service_monitored; /* promotable and in its note, with the longest monitor interval: */
@@ -68,9 +93,11 @@ struct cau_node_facts {
     uint8_t change;  /* enum cau_reason: what an administrator has done to a service [SPEC 9.18] */
     uint8_t kind;    /* enum cau_node_kind */
     uint8_t standby; /* enum cau_standby */
-    bool reachable;  /* the coordinator can talk to the node itself */
-    bool member;     /* in the membership of the reporting partition */
-    bool clean;      /* not waiting to be fenced, no failed stop */
+    uint8_t ban_wanted; /* enum cau_ban */
+    uint8_t ban_wait;   /* enum cau_ban_wait: of banned_copy */
+    bool reachable;     /* the coordinator can talk to the node itself */
+    bool member;        /* in the membership of the reporting partition */
+    bool clean;         /* not waiting to be fenced, no failed stop */
     bool startup_done;
     bool storage_ok; /* false: degraded or resyncing, a suspend now would be refused */
     bool maintenance;
@@ -78,7 +105,6 @@ struct cau_node_facts {
     bool kernel_failed;   /* this boot is the fallback from a new kernel that did not come up */
     bool busy;            /* an installer, script or restart is under way on it, whoever began it */
     bool electing;        /* service_down waits for a late election, and a replica runs */
-    bool hold_releasable; /* a primary is held for it, and cau_hold_may_end() [SPEC 9.12] */
     bool sbd_lost;        /* sbd has disks there, and is not known to read a majority of them */
     bool still_behind;    /* a replica on it is behind, as it was before its drain */
     bool old_kernel;      /* it has booted since a newer kernel was installed, but not into that */
@@ -93,8 +119,8 @@ struct cau_node_facts {
     bool failed_at_start;    /* without a note: monitor_failed has failed its start instead */
     bool fencing_failed;     /* it is not clean, and the latest attempt to fence it has failed */
     bool blocked;            /* a service has failed on it, and Pacemaker waits for a cleanup */
-    bool promotion_waits;    /* a service is down until its replica has caught up [SPEC 9.24] */
-    uint8_t zero[6];         /* in place of padding: facts are compared as bytes */
+    bool inhibited;          /* a program on it blocks a shutdown [SPEC 2.16] */
+    uint8_t zero[5];         /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

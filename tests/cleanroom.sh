@@ -9,45 +9,36 @@
 #
 # or, when given, COMMAND instead (as root, in the copy). Needs root, mmdebstrap, a Debian mirror, and
 # 3 GB under $CAUCUS_CLEANROOM (default /var/tmp); the room is removed at the end. The mirror and the
-# proxies are those of this machine's apt.
-#
-# cleanroom.sh --oldest [ROOT] - proves that Caucus builds with the oldest supported compiler and libraries: runs
-# tests/oldest.sh in a minimal Debian 11. The directory ROOT, if given, is kept and used again by the next call.
+# proxies are those of this machine's apt. Debian's GCC and CMake are too old, so the room gets those of this machine.
 set -euo pipefail
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 [ "$(id -u)" -eq 0 ] || { echo "cleanroom.sh: must be root (mounts, chroot)" >&2; exit 77; }
 command -v mmdebstrap >/dev/null || { echo "cleanroom.sh: needs mmdebstrap" >&2; exit 77; }
 
-suite=bookworm kept=
-if [ "${1-}" = --oldest ]; then
-    suite=bullseye kept=${2:+$(realpath -m "$2")}
-    set -- tests/oldest.sh
-elif [ "${1-}" = --suite ]; then
+suite=bookworm
+if [ "${1-}" = --suite ]; then
     suite=${2-}
     [[ $suite =~ ^(bookworm|trixie)$ ]] || { echo "cleanroom.sh: --suite must be bookworm or trixie, not '$suite'" >&2; exit 64; }
     shift 2
 fi
-room=${kept:-$(mktemp -d "${CAUCUS_CLEANROOM:-/var/tmp}/cleanroom.XXXXXX")}
+room=$(mktemp -d "${CAUCUS_CLEANROOM:-/var/tmp}/cleanroom.XXXXXX")
 inside="/home/ada/a path with spaces/caucus"
 leave() {
     # Not recursively: what is mounted there is taken down first, and a mount that stays keeps the room.
     for mounted in dev/pts dev proc; do
         if mountpoint -q "$room/$mounted"; then umount -l "$room/$mounted"; fi
     done
-    [ -n "$kept" ] || rm -rf --one-file-system "$room"
+    rm -rf --one-file-system "$room"
 }
 
 mirror=$(apt-cache policy 2>/dev/null |
     awk '$1 ~ /^[0-9]+$/ && $3 ~ /^bookworm\/main/ && !found { print $2; found = 1 }')
 trap 'exit 130' INT TERM
-[ -n "$kept" ] || trap leave EXIT
-if [ ! -e "$room/.cleanroom" ]; then # mmdebstrap refuses a directory that is not empty
-    begin=$SECONDS
-    mmdebstrap --quiet --variant=minbase "$suite" "$room" "${mirror:-http://deb.debian.org/debian}"
-    echo "minimal Debian $suite: $((SECONDS - begin)) s, $(chroot "$room" dpkg-query -f '.\n' -W | wc -l) packages"
-    touch "$room/.cleanroom"
-fi
 trap leave EXIT
+begin=$SECONDS
+mmdebstrap --quiet --variant=minbase "$suite" "$room" "${mirror:-http://deb.debian.org/debian}"
+echo "minimal Debian $suite: $((SECONDS - begin)) s, $(chroot "$room" dpkg-query -f '.\n' -W | wc -l) packages"
+"$top/tests/copy_toolchain.sh" "$room"
 
 # What apt needs to reach the mirror from here, and nothing else.
 apt-config dump | grep -E '^Acquire::(http|https)::Proxy |^Acquire::Check-(Valid-Until|Date) ' \
@@ -57,7 +48,6 @@ mount -t proc proc "$room/proc"
 mount --bind /dev "$room/dev"
 mount --bind /dev/pts "$room/dev/pts"
 
-rm -rf "$room$inside" # of an earlier call
 mkdir -p "$room$inside"
 tar -C "$top" --exclude=./.git --exclude='./build*' -cf - . | tar -C "$room$inside" -xf -
 

@@ -5,7 +5,7 @@
 # With --since, the first two check only the files that changed.sh prints.
 # Ends with 1 when one of them finds something.
 #
-# .ci/run calls it, tests/run.sh does not: clang-tidy takes minutes. For one file: clang-tidy -p build-ci FILE
+# .ci/run calls it, tests/run.sh does not: clang-tidy takes minutes. For one file: clang-tidy-22 -p build-ci FILE
 set -eu
 cd "$(dirname "$0")/.."
 . tests/phase.sh
@@ -57,7 +57,7 @@ c_files() {
     # shellcheck disable=SC2016 # the inner shell expands it
     ! jq -r --arg top "$PWD/" '.[].file | ltrimstr($top)' "$logs/lint/compile_commands.json" |
         grep -v -e ^build -e /tidy/bad/ | select_files |
-        xargs -r -P "$(nproc)" -n 1 sh -c 'clang-tidy -p "$0" --quiet "$1" 2>&1 |
+        xargs -r -P "$(nproc)" -n 1 sh -c 'clang-tidy-22 -p "$0" --quiet "$1" 2>&1 |
             grep -v "^[0-9]* warnings* generated[.]\$"' "$logs/lint" | grep .
 }
 
@@ -69,8 +69,8 @@ phase lint-install sh tests/install.sh lint
 [ -z "$since" ] || tests/changed.sh "$since" >"$logs/changed.txt"
 phase lint-shell shell
 phase lint-perl perl_scripts
-phase lint-python find real-backend tests -name '*.py' -exec pyflakes3 '{}' +
-phase lint-types mypy --strict --cache-dir "$logs/lint/mypy" tests/runner
+phase lint-python find real-backend scenarios tests -name '*.py' -exec pyflakes3 '{}' +
+phase lint-types mypy --strict --cache-dir "$logs/lint/mypy" tests/runner scenarios/campaigns tests/cli/programs
 # With a cache, mypy 1.0 can take the "type: ignore" of an import for unused.
 phase lint-ansible-types env MYPYPATH=real-backend/dist/ansible mypy --strict --ignore-missing-imports \
     --explicit-package-bases --cache-dir /dev/null real-backend/dist/ansible/plugins

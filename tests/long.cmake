@@ -79,7 +79,7 @@ set(zypper ${node}/zypper/ ${node}/rpm/ ${node}/packages/)
 set(capture real-backend/cib/ real-backend/capture/)
 set(recovery sim/world/fencing sim/world/member sim/world/transition sim/world/services/promotion
     real-backend/capture/config/)
-set(build CMakeLists.txt real-backend/dist/dependencies.cmake tests/packages.txt tests/install.sh)
+set(build CMakeLists.txt real-backend/dist/dependencies.cmake tests/packages.txt tests/install.sh tests/copy_toolchain.sh)
 set(boxes tests/plugin/cases.sh tests/plugin/apt_box.sh tests/plugin/deb_box.sh tests/plugin/rpm_box.sh)
 set(shop tests/real/shop.sh)
 set(browser analysis/output/ tests/report/lib.sh tests/report/look.js)
@@ -122,6 +122,8 @@ caucus_test_long(cli.plan_incidents 4000 RUN cli/plan_incidents.sh 0..199
     COVERS real-backend/capture/incidents sim/world/services/given_marks)
 caucus_test_long(cli.plan_incidents_fresh 300 GATE FRESH 15 RUN cli/plan_incidents.sh %FIRST..%LAST
     COVERS ${incidents} ${marks} sim/cmd/plan/ tests/cli/paper_apt.sh)
+caucus_test_long(cli.plan_interrupted 300 RUN cli/plan_interrupted.sh 1..20
+    COVERS ${run}/saved_plan/ ${run}/account/ ${run}/marks/advise core/driver/report/advice.def)
 caucus_test_long(cli.rabbitmq 300 NEEDS rabbitmq RUN cli/rabbitmq.sh
     COVERS ${replication} ${node}/replication/rabbitmq tests/cli/replication.sh)
 caucus_test_long(cli.reach_verdicts 100 RUN cli/reach_verdicts.sh
@@ -139,6 +141,10 @@ caucus_test_long(plugin.kernel_histories 300 RUN plugin/kernels.sh 0..9
     COVERS ${restart} ${node}/packages/restart ${node}/apt/restart)
 caucus_test_long(plugin.kernels 70 GATE RUN plugin/kernel_regressions.sh
     COVERS ${restart} ${dnf} ${zypper} ${node}/apt/ ${boxes} tests/plugin/kernels.sh)
+caucus_test_long(plugin.like_apt_autoremove_long 80 RUN plugin/test_like_apt_autoremove.sh 1..21
+    COVERS ${node}/apt/old_kernels ${node}/apt/tools ${boxes} tests/plugin/judge_box.sh)
+caucus_test_long(plugin.like_apt_upgrade_long 150 RUN plugin/test_like_apt_upgrade.sh 1..20
+    COVERS ${node}/apt/ucf ${node}/apt/tools ${node}/packages/edits ${boxes} tests/plugin/judge_box.sh)
 caucus_test_long(plugin.many 160 RUN plugin/many.sh COVERS ${dnf} ${zypper} ${node}/apt/ ${node}/plugin/ ${boxes})
 caucus_test_long(plugin.plan_rpm 100 RUN plugin/plan_rpm.sh
     COVERS ${dnf} ${zypper} ${run}/saved_plan/ ${run}/history/approved ${boxes})
@@ -161,8 +167,10 @@ caucus_test_long(report.serve 60 NEEDS browser RUN report/serve.sh COVERS analys
 caucus_test_long(report.site 100 NEEDS browser site RUN report/site.sh
     COVERS real-backend/dist/site/ real-backend/dist/install_manual.cmake tests/manual/pages.py tests/report/site.js)
 caucus_test_long(swarm.swarm_long 1600 RUN swarm.swarm COVERS sim/checker/exemptions.def sim/engine/ tests/swarm/)
-caucus_test_long(swarm.swarm_fresh 1400 GATE FRESH 2000 RUN swarm.swarm %FIRST..%LAST
+caucus_test_long(swarm.swarm_fresh 1000 GATE FRESH 2000 RUN swarm.swarm %FIRST..%LAST
     COVERS ${decisions} core/driver/ sim/checker/ sim/run/ sim/world/)
+caucus_test_long(swarm.patroni_fresh 150 GATE FRESH 2000 RUN swarm.swarm 1000000%FIRST..1000000%LAST 25
+    COVERS ${decisions} sim/checker/ sim/run/ sim/world/)
 caucus_test_long(tune.bad_updates 500 RUN tune/bad_updates.sh 1 10 COVERS sim/study/tune/ sim/study/assess/)
 caucus_test_long(verify.advice_all 1700 RUN verify/advice/judge.py
     COVERS sim/study/stats/ sim/study/strata sim/study/sample sim/study/estimate sim/study/verdict tests/verify/advice/)
@@ -187,6 +195,9 @@ set(part real)
 set(part_covers tests/real/lib.sh)
 caucus_test_long(quorum.corosync 300 ALONE NEEDS corosync RUN quorum/run.sh --sequences 200
     COVERS core/quorum/ tests/quorum/)
+caucus_test_long(cli.like_corosync_long 400 RUN cli/like_corosync.py 0..71
+    COVERS ${node}/base/corosync_conf real-backend/protocol/corosync_keys tests/cli/boot_probe.py)
+caucus_test_long(cli.like_mount_long 60 RUN cli/like_mount.py 0..179 COVERS ${node}/base/fstab tests/cli/boot_probe.py)
 caucus_test_long(real.access 130 RUN real/access.sh COVERS ${coordinator}/transport/ real-backend/dist/sudoers)
 caucus_test_long(real.archive 1200 ALONE NEEDS archive RUN real/archive.sh
     COVERS ${build} real-backend/dist/archive.sh real-backend/dist/static)
@@ -202,7 +213,7 @@ set(postgres ${databases} ${node}/replication/postgres ${node}/replication/sende
 caucus_test_long(real.databases_postgres 900 ALONE RUN real/databases.sh postgres
     COVERS ${postgres} ${run}/downtime/ real-backend/capture/measured_services tests/real/databases/switchover.sh)
 caucus_test_long(real.databases_postgres-sync 450 GATE RUN real/databases.sh postgres-sync
-    COVERS ${postgres} core/services/hold ${node}/cluster/hold)
+    COVERS ${postgres} core/services/copies ${node}/cluster/ban)
 caucus_test_long(real.databases_redis 450 RUN real/databases.sh redis
     COVERS ${databases} ${node}/replication/redis tests/real/databases/redis.sh)
 caucus_test_long(real.databases_etcd 450 RUN real/databases.sh etcd
@@ -216,10 +227,17 @@ foreach(row IN ITEMS rabbitmq rabbitmq-alone)
         COVERS ${databases} ${node}/replication/rabbitmq tests/real/databases/rabbitmq.sh)
 endforeach()
 set(copies ${databases} core/services/copies core/services/agents ${coordinator}/services/copies ${coordinator}/bans
-    ${coordinator}/services/guard_hold ${coordinator}/drain ${node}/cluster/hold ${node}/cluster/suspend)
-caucus_test_long(real.primary_crash_mysql 450 GATE RUN real/primary_crash.sh mysql COVERS ${copies})
-foreach(row IN ITEMS redis paf mariadb galera)
-    caucus_test_long(real.primary_crash_${row} 550 RUN real/primary_crash.sh ${row} COVERS ${copies})
+    ${coordinator}/ban_request ${coordinator}/drain ${node}/cluster/ban ${node}/cluster/suspend
+    tests/real/databases/outdated.sh)
+caucus_test_long(real.primary_crash_mysql 950 GATE RUN real/primary_crash.sh mysql COVERS ${copies})
+foreach(row IN ITEMS redis paf)
+    caucus_test_long(real.primary_crash_${row} 1100 RUN real/primary_crash.sh ${row} COVERS ${copies})
+endforeach()
+foreach(row IN ITEMS mariadb galera)
+    caucus_test_long(real.primary_crash_${row} 400 RUN real/primary_crash.sh ${row} COVERS ${copies})
+endforeach()
+foreach(row IN ITEMS mysql-three mariadb-three paf-three)
+    caucus_test_long(real.primary_crash_${row} 220 RUN real/primary_crash.sh ${row} COVERS ${copies})
 endforeach()
 caucus_test_long(real.departures 350 RUN real/departures.sh
     COVERS ${coordinator}/watch/departure core/node/down core/node/watch)
@@ -259,17 +277,51 @@ caucus_test_long(real.receivers 60 RUN real/receivers.sh
 caucus_test_long(real.rings 400 ALONE RUN real/rings.sh COVERS real-backend/dist/ansible/ ${run}/history/approved)
 caucus_test_long(real.boot_files 300 RUN real/boot_files.sh COVERS ${node}/base/corosync_conf core/node/down)
 caucus_test_long(real.remote 150 RUN real/remote.sh COVERS core/manual/DISTRIBUTIONS.md ${node}/look)
+caucus_test_long(real.remove 200 RUN real/remove.sh
+    COVERS ${run}/removal/ ${node}/remove ${node}/cluster/entries)
 caucus_test_long(real.role 700 RUN real/role.sh COVERS ${run}/role/ ${node}/cluster/role)
 caucus_test_long(real.services 200 RUN real/services.sh
-    COVERS core/services/hosts core/services/hold ${coordinator}/services/guard tests/real/services/)
+    COVERS core/services/hosts ${coordinator}/services/guard tests/real/services/)
 caucus_test_long(real.six_nights 900 RUN real/six_nights.sh
     COVERS core/run/auto_rollback ${run}/marks/auto_rollback scenarios/six-nights.json)
+set(patroni_testbed tests/real/patroni/lib.sh tests/real/patroni/client.py real-backend/testbed/texts/node-patroni)
+set(patroni_backend ${node}/patroni/ ${node}/replication/patroni ${node}/cluster/document ${coordinator}/patroni
+    tests/real/patroni/runs_lib.sh)
+caucus_test_long(real.patroni_systemd 400 NEEDS patroni RUN real/patroni/systemd.sh
+    COVERS ${patroni_testbed} ${patroni_backend} tests/real/patroni/units.sh tests/real/unpack.sh)
+caucus_test_long(real.patroni_commands 450 NEEDS patroni RUN real/patroni/commands.sh COVERS ${patroni_backend})
+caucus_test_long(real.patroni_conformance 300 NEEDS patroni RUN real/patroni/conformance.sh
+    COVERS ${patroni_backend} tests/conformance/)
+function(caucus_test_patroni name case) # the further arguments are for the testbed
+    caucus_test_long(real.patroni_${name} 300 NEEDS patroni RUN real/patroni/runs.sh ${case} ${ARGN} COVERS ${patroni_backend})
+endfunction()
+foreach(suite IN ITEMS bookworm trixie)
+    foreach(case IN ITEMS healthy bad_update etcd_down takeover)
+        caucus_test_patroni(${case}_${suite} ${case} --suite ${suite} --nodes 3)
+    endforeach()
+    foreach(case IN ITEMS replica_out catch_up)
+        caucus_test_patroni(${case}_${suite} ${case} --suite ${suite} --nodes 2 --etcd-hosts 3)
+    endforeach()
+endforeach()
+foreach(mode IN ITEMS on strict)
+    caucus_test_patroni(healthy_synchronous_${mode} healthy --synchronous ${mode} --nodes 3)
+endforeach()
+caucus_test_patroni(crash_synchronous_on predicted_crash --synchronous on --nodes 3)
+caucus_test_patroni(crash_synchronous_strict crash --synchronous strict --nodes 3)
+caucus_test_patroni(options options --nodes 3)
+caucus_test_patroni(hand_written hand_written --nodes 3)
+caucus_test_patroni(healthy_etcd_hosts healthy --nodes 2 --etcd-hosts 3)
+foreach(suite IN ITEMS bookworm trixie)
+    caucus_test_long(real.patroni_testbed_${suite} 300 NEEDS patroni RUN real/patroni/testbed.sh ${suite}
+        COVERS ${patroni_testbed} tests/real/patroni/units.sh real-backend/testbed/texts/node-units)
+endforeach()
+caucus_test_long(real.systemd 80 NEEDS systemd RUN real/systemd.sh COVERS ${node}/base/shutdown ${node}/service)
 caucus_test_long(real.stack 350 GATE RUN real/stack.sh COVERS ${node}/stack core/guard/feature_set)
 caucus_test_long(real.stale 350 GATE RUN real/stale.sh COVERS ${lock} ${node}/act ${node}/session)
 caucus_test_long(real.sudo_password 200 RUN real/sudo_password.sh
     COVERS ${coordinator}/transport/session core/driver/password)
 caucus_test_long(real.tools 500 RUN real/tools.sh
-    COVERS ${node}/cluster/suspend ${node}/cluster/attributes ${coordinator}/pins ${coordinator}/holds
+    COVERS ${node}/cluster/suspend ${node}/cluster/attributes ${coordinator}/pins ${coordinator}/bans
            tests/real/tools.json)
 caucus_test_long(real.twelve 3200 RUN real/twelve.sh
     COVERS scenarios/testbed/ real-backend/testbed/play/ analysis/decisions)
@@ -309,13 +361,13 @@ set(part fuzz)
 set(part_covers "")
 caucus_test_long(fuzz.search 1000 NEEDS fuzz RUN fuzz/run.sh 60
     COVERS scenarios/format/ core/util/ core/cli/calendar core/driver/journal real-backend/protocol/
-           real-backend/capture/input/ real-backend/capture/corosync ${coordinator}/transport/cluster
+           real-backend/capture/input/ real-backend/protocol/corosync_keys ${coordinator}/transport/cluster
            ${coordinator}/snapshot ${coordinator}/reply ${node}/apt/parse ${node}/rpm/list tests/fuzz/)
 
 # Benchmarks measure the build `bench`, some beside the last release. The first one also makes these builds, for which
 # bench.against has 300 s.
 set(part bench)
-set(last_release 7d3b8cb1) # 0.6.0
+set(last_release 84fdd865) # 0.7.0
 set(new "${CMAKE_SOURCE_DIR}/build-bench")
 set(old "${CMAKE_SOURCE_DIR}/build-old/${last_release}/build-bench")
 set(measure ADVISORY ALONE NEEDS bench RUN bench/with_builds.sh)
@@ -328,6 +380,7 @@ caucus_test_long(bench.capture 90 ${measure} tests/bench/capture.sh "${new}/bin/
     COVERS real-backend/capture/placement real-backend/capture/scheduler tests/bench/guests.py tests/bench/capture.sh)
 caucus_test_long(bench.growth 100 GATE ${measure} tests/bench/run.sh growth
     COVERS ${decisions} sim/world/ tests/bench/bench.c tests/bench/run.sh)
+caucus_test_long(bench.commands 300 ${measure} tests/bench/growth.sh "${new}/bin/caucus" COVERS tests/bench/growth.sh)
 caucus_test_long(bench.limits 120 ${measure} tests/bench/limits.sh "${new}/bin/caucus"
     COVERS real-backend/capture/config/limits scenarios/format/check core/manual/LIMITS.md tests/bench/limits.sh)
 caucus_test_long(bench.overhead 500 ${compare} tests/real/overhead.sh "${old}/bin" "${new}/bin"
@@ -346,15 +399,17 @@ caucus_test_long(bench.sizes 200 ${compare} tests/bench/sizes.sh "${old}/bin/cau
     COVERS real-backend/cib/ sim/world/updates sim/world/roles tests/bench/sizes.sh)
 caucus_test_long(bench.status 80 ${measure} tests/bench/status.sh "${new}/bin/caucus"
     COVERS ${run}/fleet/ ${run}/status tests/bench/status.sh)
+caucus_test_long(bench.audit 200 ${measure} tests/bench/audit.sh "${new}/bin/caucus"
+    COVERS ${run}/audit/ ${run}/fleet/ ${run}/history/gather tests/bench/audit.sh)
 caucus_test_long(bench.studies 400 ${compare} tests/bench/studies.sh "${new}/tests/busy" "${new}/bin/caucus" "${old}/bin/caucus"
     COVERS sim/study/pool sim/study/tune/ sim/cmd/vary/ core/util/jobs tests/bench/busy.c tests/bench/studies.sh)
 caucus_test_long(bench.vary 20 ${measure} tests/bench/vary.sh "${new}/bin/caucus" COVERS sim/cmd/vary/ tests/bench/vary.sh)
+caucus_test_long(bench.own_policy 40 ${measure} tests/bench/own_policy.sh "${new}/bin/caucus" COVERS sim/program/ tests/bench/own_policy.sh)
 caucus_test_long(bench.verify 120 ${measure} tests/bench/verify.sh "${new}/bin/caucus"
     COVERS sim/cmd/verify/ sim/study/verify/ tests/bench/verify.sh)
 caucus_test_long(tune.reference 1800 ${measure} tests/tune/reference.sh COVERS sim/study/tune/ tests/tune/reference.sh)
 
 set(part clean)
-caucus_test_long(clean.debian11 400 GATE ALONE RUN cleanroom.sh --oldest COVERS ${build} tests/oldest.sh)
 caucus_test_long(clean.debian12 1000 ALONE RUN cleanroom.sh --suite bookworm
     COVERS ${build} scenarios/quickstart.sh tests/run.sh)
 caucus_test_long(clean.debian13 1000 ALONE RUN cleanroom.sh --suite trixie

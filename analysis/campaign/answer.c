@@ -27,7 +27,12 @@ static void append_choice(struct cau_text *text, const struct report *report)
                            "by too little to show, or by chance.");
         cau_text_printf(text, chosen->preferred ? " Keep %s." : "", chosen->name);
     } else {
-        cau_text_say(text, chosen->preferred ? "Keep " : "Choose ");
+        cau_text_say(
+            text,
+            chosen->preferred ? "Keep "
+            : chosen->loss != NULL
+                ? "Keep the current policy: all rows are less safe than it. The best of them is "
+                : "Choose ");
         choice_append_explanation(text, choice, NULL);
     }
     choice_append_worst_case(text, choice);
@@ -36,26 +41,19 @@ static void append_choice(struct cau_text *text, const struct report *report)
     }
 }
 
-/* Appends the rejection of each candidate that is chosen in some case, or else of the first that is
- * dropped. */
+/* Appends the first rejection of a cell, and counts the others. */
 static void append_rejections(struct cau_text *text, const struct report *report)
 {
-    size_t size = text->size, dropped = SIZE_MAX;
-    for (size_t i = 0; i < report->candidate_count; i++) {
-        const struct choice_row *row = &report->candidates[i];
-        bool chosen = false;
-        for (size_t k = 0; report->checks[i].loss != NULL && k < row->case_count; k++) {
-            chosen |= choice_remains(row->cases[k]);
-            dropped = row->cases[k]->dropped ? MIN(dropped, i) : dropped;
-        }
-        if (chosen) {
-            cau_text_item(text, " ", CHOICE_REJECTED, report->checks[i].name,
+    size_t count = 0;
+    for (size_t i = 0; i < report->cell_count; i++) {
+        if (report->checks[i].loss != NULL && count++ == 0) {
+            cau_text_item(text, " ", CHOICE_REJECTED, report->cells[i].row.name,
                           report->checks[i].loss);
         }
     }
-    if (text->size == size && dropped != SIZE_MAX) {
-        cau_text_item(text, " ", CHOICE_REJECTED, report->checks[dropped].name,
-                      report->checks[dropped].loss);
+    if (count > 1) {
+        cau_text_printf(text, " It also rejects %zu more cell%s.", count - 1,
+                        count == 2 ? "" : "s");
     }
 }
 
@@ -71,7 +69,8 @@ static void append_choice_by_case(struct cau_text *text, const struct report *re
         cau_text_printf(text, "The choice makes no difference in any of the %zu cases.",
                         report->case_count);
     } else if (chosen != NULL) {
-        cau_text_printf(text, "%s %s: nothing else is better in any of the %zu cases.",
+        cau_text_printf(text,
+                        "%s %s: nothing else is both better and as safe in any of the %zu cases.",
                         chosen->preferred ? "Keep" : "Choose", chosen->name, report->case_count);
     } else {
         cau_text_printf(text, "No single choice is best in all %zu cases.", report->case_count);
@@ -165,7 +164,7 @@ void report_append_answer(struct cau_text *text, const struct report *report)
 
 static void append_runs(struct cau_text *text, const struct report *report)
 {
-    uint64_t runs = 0, added = 0, aborted = 0, least = UINT64_MAX, most = 0;
+    uint64_t runs = 0, added = 0, aborted = 0, past_trace = 0, least = UINT64_MAX, most = 0;
     double unnoticed = 0;
     const struct report_cell *worst = report->cells;
     enum summary_event risk = report->risk;
@@ -175,6 +174,7 @@ static void append_runs(struct cau_text *text, const struct report *report)
         runs += cell->summary.runs;
         added += cell->summary.added;
         aborted += cell->summary.aborted;
+        past_trace += cell->summary.past_trace;
         unnoticed = fmax(unnoticed, cell->summary.events[risk].high);
         least = cell->summary.runs < least ? cell->summary.runs : least;
         most = cell->summary.runs > most ? cell->summary.runs : most;
@@ -194,6 +194,12 @@ static void append_runs(struct cau_text *text, const struct report *report)
                         added);
     }
     const struct summary *s = &worst->summary;
+    if (past_trace > 0) {
+        cau_text_printf(text,
+                        "%" PRIu64 " of the runs outlast the failure trace, and so meet too few of "
+                        "its failures. The risks may be higher than shown.\n",
+                        past_trace);
+    }
     if (s->hits[risk] > 0) {
         CAU_OWNED char *share =
             worst->row.strata != NULL
@@ -206,7 +212,7 @@ static void append_runs(struct cau_text *text, const struct report *report)
                         least >= SAMPLE_MIN ? " (95 %% confidence interval: %s to %s).\n" : ".\n",
                         measure_percent(s->events[risk].low, buf[0]),
                         measure_percent(s->events[risk].high, buf[1]));
-    } else if (least >= SAMPLE_MIN) {
+    } else if (least >= SAMPLE_MIN && past_trace == 0) {
         cau_text_printf(text,
                         "There is no run in which %s; with %" PRIu64 " runs, a rate of up to %s "
                         "can go unnoticed (95 %% confidence interval).\n",
@@ -218,10 +224,11 @@ static void append_runs(struct cau_text *text, const struct report *report)
 static void append_conditions(struct cau_text *text, const struct report *report)
 {
     if (report->case_count > 1) {
-        cau_text_printf(text,
-                        "The plan tries %zu cases and does not say how likely each is, so a share "
-                        "of the cases, or an average over them, is not a probability.\n",
-                        report->case_count);
+        cau_text_printf(
+            text,
+            "All %zu cases count equally, so a share of them, or an average over them, is a "
+            "probability only if each factor was drawn from its real distribution.\n",
+            report->case_count);
     }
 }
 

@@ -19,6 +19,17 @@ static double value_of(const struct report *report, const struct result *result,
     return measure_of((enum measure)criterion, &measured);
 }
 
+static struct stops find_stops(const struct result_cell *results)
+{
+    const struct stats_strata plain = {.weights = {1}, .sizes = {(uint32_t)results->count}};
+    struct stop_counts counts = {0};
+    for (size_t i = 0; i < results->count; i++) {
+        stop_counts_add(&counts, &results->rows[i].result,
+                        results->strata != NULL ? results->strata->of[i] : 0);
+    }
+    return stops_find(&counts, results->strata != NULL ? results->strata : &plain);
+}
+
 void report_measure(struct report *report, struct report_cell *cell,
                     const struct result_cell *results)
 {
@@ -40,6 +51,7 @@ void report_measure(struct report *report, struct report_cell *cell,
         }
     }
     choice_average(row);
+    row->stops = find_stops(results);
     row->figures[MEASURE_DURATION] = cell->summary.length[SUMMARY_P90].value * RESULT_MINUTE;
     choice_show_columns(&report->choice, row);
     report->choice.shown[MEASURE_OVERRUN] = windows;
@@ -68,6 +80,14 @@ static void average(struct choice_row *row)
     }
     row->figures[MEASURE_HARMED] = count > 0 ? harmed / count : NAN;
     row->figures[MEASURE_DURATION] = report_median(durations, row->case_count);
+    double shares[CAU_WHYS] = {0};
+    for (size_t k = 0; k < row->case_count; k++) {
+        const struct stops *stops = &row->cases[k]->stops;
+        for (size_t i = 0; i < stops->count; i++) {
+            shares[stops->list[i].why] += stops->list[i].share / (double)row->case_count;
+        }
+    }
+    row->stops = stops_rank(shares);
 }
 
 static void add_worst_runs(struct choice_worst *worst, const struct choice_row *cell, size_t plain)
@@ -127,7 +147,10 @@ static void add_to_candidate(struct report *report, struct report_cell *cell)
         report->candidate_count++;
     }
     cell->row.settings = row->settings;
-    row->preferred |= (int64_t)cell->summary.cell == report->current_cell;
+    for (size_t i = 0; i < report->current_count; i++) {
+        cell->row.preferred |= report->current_cells[i] == cell->summary.cell;
+    }
+    row->preferred = cell->row.preferred && (row->preferred || row->case_count == 0);
     *RUN_APPEND(report->memory, row->cases, row->case_count) = &cell->row;
     add_worst_runs(&row->worst, &cell->row, cell->summary.runs);
     cell->candidate = (size_t)(row - report->candidates);
@@ -165,19 +188,24 @@ struct row_check {
 
 /* Runs of an earlier version are not checked, since their options may have meant something else. At
  * other rates there is no version either, so only the answers at the original ones apply. */
-static bool check_row(void *ctx, size_t index, bool any_loss)
+static bool check_row(void *ctx, size_t index)
 {
     const struct row_check *of = ctx;
     const struct report *report = of->report;
-    const struct report_cell *cell = report_cell_of(of->rows[index], 0);
-    struct report_check *check = &report->checks[cell->candidate];
-    (void)any_loss;
-    if (!check->asked && report->version != NULL) {
-        *check = report_check_cell(report, &cell->summary);
-        check->name = cell->row.name;
+    struct choice_row *row = of->rows[index];
+    row->loss = NULL;
+    for (size_t k = 0; k < row->case_count && row->loss == NULL; k++) {
+        const struct report_cell *cell = report_cell_of(row, k);
+        struct report_check *check = &report->checks[cell - report->cells];
+        if (!check->asked && report->version != NULL) {
+            *check = report_check_cell(report, &cell->summary);
+        }
+        if (!check->possible) {
+            return false;
+        }
+        row->loss = check->loss;
     }
-    of->rows[index]->loss = check->loss;
-    return check->possible;
+    return true;
 }
 
 static void make_choice(const struct report *report, const struct choice *choice)
@@ -195,10 +223,6 @@ static void choose_in_case(const struct report *report, struct report_case *of)
     struct choice_reason reasons[CHOICE_REASONS_MAX];
     choice.rows = of->rows;
     choice.count = of->count;
-    for (size_t i = 0; i < of->count; i++) {
-        of->rows[i]->preferred =
-            report->candidates[report_cell_of(of->rows[i], 0)->candidate].preferred;
-    }
     make_choice(report, &choice);
     if (choice_remaining(&choice) < choice.count) {
         bool found = choice_find_reasons(&choice, reasons) > 0; /* it omits safety violations */
@@ -207,7 +231,7 @@ static void choose_in_case(const struct report *report, struct report_case *of)
         for (size_t i = 0; i < of->count; i++) {
             dropped |= of->rows[i]->dropped;
         }
-        of->reason = dropped ? "`caucus policy check` rejects what is faster"
+        of->reason = dropped ? "`caucus policy check` rejects what is better"
                              : choice_info(&report->choice, criterion)->better;
     }
 }
@@ -221,6 +245,15 @@ static bool is_best_in_all_cases(const struct report *report, const struct choic
     return best;
 }
 
+static bool is_rejected(const struct choice_row *candidate)
+{
+    bool rejected = false;
+    for (size_t k = 0; k < candidate->case_count; k++) {
+        rejected |= candidate->cases[k]->loss != NULL;
+    }
+    return rejected;
+}
+
 /* Returns a candidate that is among the best in every case, or NULL. The current policy comes
  * first, and then the one that is chosen in most cases. */
 static const struct choice_row *find_best_in_all_cases(const struct report *report)
@@ -229,7 +262,7 @@ static const struct choice_row *find_best_in_all_cases(const struct report *repo
     size_t most = 0;
     for (size_t i = 0; i < report->candidate_count; i++) {
         const struct choice_row *row = &report->candidates[i];
-        if (!is_best_in_all_cases(report, row)) {
+        if (!is_best_in_all_cases(report, row) || is_rejected(row)) {
             continue;
         }
         if (row->preferred) {
@@ -289,9 +322,13 @@ void report_choose(struct report *report)
 bool report_choose_again(struct report *scaled, const struct report *report,
                          struct choice_strength *ret)
 {
+    if (scaled->cell_count != report->cell_count) {
+        return false;
+    }
     scaled->is_option = report->is_option;
     scaled->checks = report->checks;
-    scaled->current_cell = report->current_cell;
+    scaled->current_cells = report->current_cells;
+    scaled->current_count = report->current_count;
     report_choose(scaled);
     if (scaled->candidate_count != report->candidate_count) {
         return false;

@@ -3,6 +3,7 @@
 #include "analysis/campaign/report.h"
 #include "analysis/campaign/sweep.h"
 #include "core/cli/command.h"
+#include "core/cli/run_count.h"
 #include "core/driver/output.h"
 #include "core/util/file.h"
 
@@ -13,22 +14,19 @@ struct request {
     bool json;
 };
 
-/* Without gnuplot it writes all but the pictures. */
+/* If the pictures fail, it writes everything else first. That is no error if gnuplot is missing. */
 static int write_report(struct report *report, bool json, char **reterr_why)
 {
     CAU_OWNED char *missing = NULL;
     int rc = report_tables(report, reterr_why);
-    if (rc == 0) {
-        rc = report_figures(report, "gnuplot", reterr_why);
-    }
-    if (rc < 0) {
+    if (rc != 0) {
         return rc;
     }
-    if (rc == 0) {
-        report_draw_timelines(report, "gnuplot");
-    }
-    report->missing = missing = *reterr_why;
-    *reterr_why = NULL;
+    cau_progress_line("drawing the charts");
+    int drawn = report_figures(report, "gnuplot", &missing);
+    drawn = drawn != 0 ? drawn : report_draw_timelines(report, "gnuplot", &missing);
+    cau_progress_line(NULL);
+    report->missing = missing;
     OUTPUT *out = report_output(report);
     CAU_OWNED char *path = xasprintf("%s/campaign.html", report->dir);
     CAU_OWNED char *page = output_page(out);
@@ -39,10 +37,12 @@ static int write_report(struct report *report, bool json, char **reterr_why)
     CAU_OWNED char *text =
         json ? report_json(report) : xasprintf("%s\nPage       %s", output_text(out), path);
     puts(text);
-    if (missing != NULL) {
+    if (drawn < 0) {
+        *reterr_why = xstrdup(missing);
+    } else if (missing != NULL) {
         cau_say("campaign", "%s", missing);
     }
-    return rc;
+    return drawn;
 }
 
 static int make(void *arguments)
@@ -113,7 +113,8 @@ int campaign_cmd_report(char **args)
             "script "
             "figures/sweep.gp draws it again as a PDF.",
         CAU_FLAGS(flags),
-        .exit_codes = "0 success; 64 usage error; 65 DIR has no complete results.",
+        .exit_codes = "0 success; 64 usage error; 65 DIR has no complete results, or a file cannot "
+                      "be written.",
         .run = make};
     return cau_command_run(&command, &(struct request){.risk = SUMMARY_QUORUM_LOST}, args);
 }

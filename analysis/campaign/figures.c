@@ -14,6 +14,30 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+static const unsigned char convergence_gp[] = {
+#embed "convergence.gp" suffix(, 0)
+};
+
+static const unsigned char heat_gp[] = {
+#embed "heat.gp" suffix(, 0)
+};
+
+static const unsigned char length_gp[] = {
+#embed "length.gp" suffix(, 0)
+};
+
+static const unsigned char outcomes_gp[] = {
+#embed "outcomes.gp" suffix(, 0)
+};
+
+static const unsigned char risk_gp[] = {
+#embed "risk.gp" suffix(, 0)
+};
+
+static const unsigned char sensitivity_gp[] = {
+#embed "sensitivity.gp" suffix(, 0)
+};
+
 #define ROWS_MAX     60u   /* of one picture */
 #define UNFOLDED_MAX 20u   /* cells; a sweep's page folds away longer lists of them */
 #define LABEL_MAX    70u   /* characters */
@@ -321,24 +345,24 @@ static const struct figure {
 } figures[] = {
     {"length", "How long do runs take?", "Duration of a run (simulated)",
      "The bars are 95 % confidence intervals. An arrow means that there is no upper bound.",
-     analysis_campaign_length_gp, cells_settings, cells_data, has_lengths},
+     length_gp, cells_settings, cells_data, has_lengths},
     {"risk", "How do duration and risk compare?", "Duration and risk (simulated)",
      "Lower left is better. A hollow mark is ruled out by something that this chart does not show. "
      "Vertical bars are 95 % confidence intervals; small dots are single cases.",
-     analysis_campaign_risk_gp, risk_settings, risk_data, has_risks},
+     risk_gp, risk_settings, risk_data, has_risks},
     {"outcomes", "How do runs end?", "Outcomes (simulated)",
      "A run has finished if it succeeds, partially fails, or tries every node and fails "
      "only because too many nodes did. All others are aborted.",
-     analysis_campaign_outcomes_gp, cells_settings, cells_data, has_failures},
+     outcomes_gp, cells_settings, cells_data, has_failures},
     {"heat", "Which policy is fastest where?", "Duration in minutes, 90th percentile (simulated)",
-     "Darker is longer. \"aborts\" means that more than 10 % of the runs are aborted.",
-     analysis_campaign_heat_gp, heat_settings, heat_data, has_heat},
+     "Darker is longer. \"aborts\" means that more than 10 % of the runs are aborted.", heat_gp,
+     heat_settings, heat_data, has_heat},
     {"sensitivity", "What changes the duration most?", "Effect of each factor (simulated)",
      "One dot for each value, or for each third of a sampled range: the median of its cells.",
-     analysis_campaign_sensitivity_gp, sensitivity_settings, sensitivity_data, has_effects},
+     sensitivity_gp, sensitivity_settings, sensitivity_data, has_effects},
     {"convergence", "Were there enough runs?", "Estimate as runs are added (simulated)",
      "The bars are 95 % confidence intervals. There were enough runs if they are short.",
-     analysis_campaign_convergence_gp, convergence_settings, convergence_data, has_convergence},
+     convergence_gp, convergence_settings, convergence_data, has_convergence},
 };
 #define FIGURES (ARRAY_SIZE(figures))
 
@@ -360,9 +384,8 @@ static int draw(const struct report *report, const struct figure *figure, const 
     if (rc < 0) {
         unlink(png);
         unlink(svg);
-        cau_replace(reterr_why, NULL);
     }
-    return rc < 0 ? 0 : rc;
+    return rc == -ENODATA ? 0 : rc;
 }
 
 void report_remove_figure(const struct report *report, const char *file)
@@ -407,7 +430,8 @@ void report_add_figures(struct output *out, const struct report *report)
     CAU_OWNED char *tradeoff = xasprintf("%s/" TRADEOFF_NAME ".svg", dir);
     if (access(tradeoff, R_OK) == 0) {
         output_heading(out, "What does each policy cost?");
-        output_figure(out, dir, TRADEOFF_NAME, TRADEOFF_CAPTION);
+        output_figure(out, dir, TRADEOFF_NAME,
+                      "A row for each policy, and a panel for each measure.");
     }
     for (size_t i = 0; i < FIGURES; i++) {
         CAU_OWNED char *path = xasprintf("%s/%s.svg", dir, figures[i].name);

@@ -5,7 +5,10 @@
 #include <math.h>
 
 #define TEXT_ROWS_MAX 24u
-#define AVERAGES      "Figures are averages over the cases; the duration is their median."
+#define AVERAGES                                                                                   \
+    "Figures are averages over the cases. The duration is their median, which is \"never\" if "    \
+    "half "                                                                                        \
+    "of the cases abort over 10 % of their runs."
 
 /* The candidates, or the cells, with the columns that are shown. */
 struct table {
@@ -84,6 +87,24 @@ static void add_table(struct output *out, const struct table *table, const char 
     }
 }
 
+static void add_stops(struct output *out, const struct table *table, enum output_target target)
+{
+    CAU_TEXT(text);
+    for (size_t i = 0; i < table->rows && (target == OUTPUT_PAGE || i < TEXT_ROWS_MAX); i++) {
+        stops_append_row(&text, row_of(table, i)->name, &row_of(table, i)->stops);
+    }
+    output_select(out, target);
+    output_field(out, "Stops", "%s", text.data);
+}
+
+/* A cell that ties with the best one is left out if the check is known to reject it. */
+static bool is_among_best(const struct report *report, const struct choice_row *cell)
+{
+    return cell == cell->best ||
+           (choice_remains(cell) &&
+            report->checks[report_cell_of(cell, 0) - report->cells].loss == NULL);
+}
+
 /* Lists the candidates that tie for the best in a case: "limit=1, 3" or "one; two". */
 static void append_best(struct cau_text *text, const struct report *report,
                         const struct report_case *of)
@@ -91,7 +112,7 @@ static void append_best(struct cau_text *text, const struct report *report,
     for (size_t i = 0; i < of->count; i++) {
         const char *name = report->candidates[report_cell_of(of->rows[i], 0)->candidate].name;
         bool is_one_option = report->policy_count == 1 && strchr(name, ',') == NULL;
-        if (!choice_remains(of->rows[i])) {
+        if (!is_among_best(report, of->rows[i])) {
             continue;
         }
         if (is_one_option && text->size > 0) {
@@ -120,7 +141,8 @@ static void add_best_by_case(struct output *out, const struct report *report,
         CAU_TEXT(best);
         append_best(&best, report, of);
         output_cell(out, "%s", case_name(report, of));
-        output_cell(out, "%s", best.data);
+        output_cell(out, "%s%s", best.data,
+                    of->rows[0]->best->loss != NULL ? " (less safe than now)" : "");
         if (page) {
             output_cell(out, "%s",
                         of->reason != NULL ? of->reason
@@ -145,7 +167,7 @@ static void put_cases(struct json_writer *json, const struct report *report)
         json_put_string(json, "Name", case_name(report, of));
         json_begin_array(json, "Best");
         for (size_t i = 0; i < of->count; i++) {
-            if (choice_remains(of->rows[i])) {
+            if (is_among_best(report, of->rows[i])) {
                 size_t candidate = report_cell_of(of->rows[i], 0)->candidate;
                 json_put_string(json, NULL, report->candidates[candidate].name);
             }
@@ -176,6 +198,8 @@ struct output *report_output(const struct report *report)
     if (report->comparable) {
         add_table(out, &table, "Results", OUTPUT_TEXT);
         add_table(out, &table, "Results", OUTPUT_PAGE);
+        add_stops(out, &table, OUTPUT_TEXT);
+        add_stops(out, &table, OUTPUT_PAGE);
     }
     output_select(out, OUTPUT_BOTH);
     for (char *rest = findings.data; *rest != '\0';) {
@@ -221,7 +245,9 @@ char *report_json(const struct report *report)
     json_put_string(&json, "Engine", report->engine);
     json_put_string(&json, "Answer", answer.data);
     json_put_string(&json, "Findings", findings.data);
-    json_put_bool(&json, "KeepCurrent", report->chosen != NULL && report->chosen->preferred);
+    json_put_bool(&json, "KeepCurrent",
+                  report->chosen != NULL &&
+                      (report->chosen->preferred || report->chosen->loss != NULL));
     json_put_bool(&json, "DependsOnCase", report->chosen == NULL);
     if (report->candidate_count > 1 && report->case_count > 1) {
         put_cases(&json, report);
@@ -236,6 +262,7 @@ char *report_json(const struct report *report)
         json_put_bool(&json, "Chosen", is_chosen(&table, row_of(&table, i)));
         json_put_string(&json, "RejectedByCheck", row_of(&table, i)->loss);
         measures_put_json(&json, row_of(&table, i)->figures);
+        stops_put_json(&json, &row_of(&table, i)->stops);
         json_end(&json);
     }
     json_end(&json);

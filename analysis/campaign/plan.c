@@ -12,6 +12,7 @@
 #include "core/util/strv.h"
 #include "sim/study/stats/origin.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <unistd.h>
 
@@ -36,7 +37,6 @@ void report_check_plan(struct report *report)
     CAU_OWNED char *output = run_caucus(
         (const char *const[]){"caucus", "campaign", "check", plan, "--format", "json", NULL});
     JSON_OWNED *check = cJSON_Parse(output);
-    const cJSON *current = json_get(check, "CurrentCell");
     CAU_OWNED char *recorded = run_read_file(report->dir, ORIGIN_FILE, NULL);
     JSON_OWNED *origin = cJSON_Parse(recorded);
     CAU_TEXT(text);
@@ -53,37 +53,74 @@ void report_check_plan(struct report *report)
     report->version = copy_string(report, origin, "Version");
     report->seed = copy_string(report, origin != NULL ? origin : check, "Seed");
     report->engine = copy_string(report, origin != NULL ? origin : check, "Engine");
-    report->current_cell = cJSON_IsNumber(current) ? current->valueint : -1;
+    JSON_FOR_EACH (cell, json_get(check, "CurrentCells")) {
+        *RUN_APPEND(report->memory, report->current_cells, report->current_count) =
+            (uint64_t)cell->valueint;
+    }
 }
 
+/* On a terminal, the check shows its progress. */
 struct report_check report_check_cell(const struct report *report, const struct summary *cell)
 {
-    CAU_OWNED char *plan = xasprintf("%s/plan.json", report->dir);
     CAU_OWNED char *number = xasprintf("%" PRIu64, cell->cell);
-    CAU_OWNED char *output = run_caucus((const char *const[]){"caucus", "campaign", "check", plan,
-                                                              number, "--format", "json", NULL});
+    CAU_OWNED char *key = xasprintf("check of cell %s", number);
+    CAU_OWNED char *output = report_recall(report, key);
+    if (output == NULL) {
+        CAU_OWNED char *plan = xasprintf("%s/plan.json", report->dir);
+        const char *const argv[] = {"caucus", "campaign", "check", plan,
+                                    number,   "--format", "json",  NULL};
+        struct process process = {.argv = argv, .sibling = true};
+        process.err = isatty(STDERR_FILENO) == 1 ? process.err : PROCESS_DEV_NULL;
+        if (process_capture(&process, SIZE_MAX / 2, &output) == 0) {
+            report_remember(report, key, output);
+        }
+    }
     JSON_OWNED *check = cJSON_Parse(output);
     return (struct report_check){.asked = true,
                                  .possible = cJSON_HasObjectItem(check, "RejectedByCheck"),
                                  .loss = copy_string(report, check, "RejectedByCheck")};
 }
 
-const char *report_find_violation(const struct report *report, const struct summary *cell)
+/* Simulates a run again into `out`. Returns all that the command printed (malloc'd), or NULL. */
+static char *repeat_run(const struct report *report, const char *cell, const char *run,
+                        const char *out)
 {
-    CAU_OWNED char *out = xasprintf("%s/.violation-%ld", report->dir, (long)getpid());
-    CAU_OWNED char *number = xasprintf("%" PRIu64, cell->cell);
-    CAU_OWNED char *run = xasprintf("%" PRIu64, cell->broken_run);
-    CAU_OWNED char *output = NULL;
-    static const char marker[] = " violated an invariant: ";
-    const char *const argv[] = {"caucus", "campaign", "repeat", report->dir,   number,
+    char *output = NULL;
+    const char *const argv[] = {"caucus", "campaign", "repeat", report->dir,   cell,
                                 run,      "--out",    out,      "--no-charts", NULL};
     process_capture(
         &(struct process){.argv = argv, .sibling = true, .err = PROCESS_TO(STDOUT_FILENO)},
         SIZE_MAX / 2, &output);
+    return output;
+}
+
+/* Returns the violation in a run (malloc'd), or NULL. */
+static char *repeat_violation(const struct report *report, const char *cell, const char *run)
+{
+    static const char marker[] = " violated an invariant: ";
+    CAU_OWNED char *out = xasprintf("%s/.violation-%ld", report->dir, (long)getpid());
+    CAU_OWNED char *output = repeat_run(report, cell, run, out);
     cau_remove_tree(out, false);
     char *found = output != NULL ? strstr(output, marker) : NULL;
-    return found != NULL ? run_memory_text(report->memory, strsep(&found, "\n") + strlen(marker))
-                         : NULL;
+    return found != NULL ? xstrdup(strsep(&found, "\n") + strlen(marker)) : NULL;
+}
+
+const char *report_find_violation(const struct report *report, const struct summary *cell)
+{
+    CAU_OWNED char *number = xasprintf("%" PRIu64, cell->cell);
+    CAU_OWNED char *run = xasprintf("%" PRIu64, cell->broken_run);
+    CAU_OWNED char *stored = run_read_file(report->dir, VIOLATIONS_FILE, NULL);
+    CAU_OWNED char *place = xasprintf("%s/%s", number, run);
+    JSON_OWNED *of_programs = cJSON_Parse(stored);
+    if (json_get(of_programs, place) != NULL) {
+        return copy_string(report, of_programs, place);
+    }
+    CAU_OWNED char *key = xasprintf("violation in cell %s, run %s", number, run);
+    CAU_OWNED char *violation = report_recall(report, key);
+    if (violation == NULL && (violation = repeat_violation(report, number, run)) != NULL) {
+        report_remember(report, key, violation);
+    }
+    return violation != NULL ? run_memory_text(report->memory, violation) : NULL;
 }
 
 /* ---- timelines ---- */
@@ -119,23 +156,48 @@ static bool write_states(const struct run *run, const char *dir)
     return file != NULL && fclose(file) == 0 && good;
 }
 
-/* Simulates the run again, and makes figures/NAME.svg, .png and .csv of it; or removes them. */
-static void draw(const struct report *report, const char *gnuplot, const struct timeline *which)
+static bool mentions_full_disk(const char *output)
+{
+    return output != NULL &&
+           (strstr(output, strerror(ENOSPC)) != NULL || strstr(output, strerror(EDQUOT)) != NULL);
+}
+
+static bool is_drawn(const struct report *report, const struct timeline *which, const char *run)
+{
+    CAU_OWNED char *drawn = report_recall(report, which->name);
+    CAU_OWNED char *path = xasprintf("%s/figures/%s.svg", report->dir, which->name);
+    return streq(drawn, run) && access(path, F_OK) == 0;
+}
+
+/* Simulates the run again, and makes figures/NAME.svg, .png and .csv of it; or removes them. A run
+ * that this installation cannot repeat, such as one that needs SimGrid, is no error. */
+static int draw(const struct report *report, const char *gnuplot, const struct timeline *which,
+                char **reterr_why)
 {
     static const char *const extensions[] = {"csv", "svg", "png"};
     uint64_t number = 0;
     const struct report_cell *cell = cell_of(report, which, &number);
-    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *why = NULL, *name = NULL, *output = NULL;
     CAU_OWNED char *out = xasprintf("%s/figures/.%s-%ld", report->dir, which->name, (long)getpid());
     if (cell != NULL) {
         CAU_OWNED char *of = xasprintf("%" PRIu64, cell->summary.cell);
         CAU_OWNED char *run = xasprintf("%" PRIu64, number);
-        free(run_caucus((const char *const[]){"caucus", "campaign", "repeat", report->dir, of, run,
-                                              "--out", out, "--no-charts", NULL}));
+        name = xasprintf("cell %s, run %s", of, run);
+        if (is_drawn(report, which, name)) {
+            return 0;
+        }
+        output = repeat_run(report, of, run, out);
     }
     struct run *run = run_load(out, &why);
-    bool drawn =
-        run != NULL && write_states(run, out) && timeline_draw(run, gnuplot, out, true, &why) == 0;
+    int rc = 0;
+    if (run != NULL ? !write_states(run, out) : mentions_full_disk(output)) {
+        rc = -ENOSPC;
+        *reterr_why = xasprintf("%s/figures/%s.svg: cannot be written: %s", report->dir,
+                                which->name, strerror(ENOSPC));
+    } else if (run != NULL) {
+        rc = timeline_draw(run, gnuplot, out, true, reterr_why);
+    }
+    bool drawn = run != NULL && rc == 0;
     for (size_t i = 0; i < ARRAY_SIZE(extensions); i++) {
         CAU_OWNED char *from = xasprintf("%s/timeline.%s", out, extensions[i]);
         CAU_OWNED char *to = xasprintf("%s/figures/%s.%s", report->dir, which->name, extensions[i]);
@@ -145,13 +207,19 @@ static void draw(const struct report *report, const char *gnuplot, const struct 
     }
     run_free(run);
     cau_remove_tree(out, false);
+    if (drawn) {
+        report_remember(report, which->name, name);
+    }
+    return rc;
 }
 
-void report_draw_timelines(const struct report *report, const char *gnuplot)
+int report_draw_timelines(const struct report *report, const char *gnuplot, char **reterr_why)
 {
-    for (size_t i = 0; i < TIMELINES; i++) {
-        draw(report, gnuplot, &timelines[i]);
+    int rc = 0;
+    for (size_t i = 0; rc == 0 && i < TIMELINES; i++) {
+        rc = draw(report, gnuplot, &timelines[i], reterr_why);
     }
+    return rc;
 }
 
 void report_add_timelines(struct output *out, const struct report *report)

@@ -48,12 +48,10 @@ struct report_effect {
     double chance; /* that points differ so without an effect; NAN: a grid, or the policy */
 };
 
-/* What `policy check` answers for the change to a candidate. It is asked once, in the first case in
- * which the candidate would be chosen. */
+/* What `policy check` answers for the change to a cell. It is asked if the cell would be chosen. */
 struct report_check {
     bool asked, possible;
     const char *loss; /* NULL: it passes */
-    const char *name; /* of the cell that was checked */
 };
 
 struct report {
@@ -65,7 +63,7 @@ struct report {
     size_t factor_count, policy_count, cell_count, candidate_count;
     struct report_cell *cells;
     struct choice_row *candidates;
-    struct report_check *checks; /* by candidate */
+    struct report_check *checks; /* by cell */
     struct choice choice;        /* among the candidates, by their averages */
     struct report_case *cases;
     size_t case_count;
@@ -80,10 +78,11 @@ struct report {
     const char *assumed; /* which of its failure rates are examples, or NULL */
     const char *version; /* of Caucus, which made the runs; NULL: it is not recorded */
     const char *seed, *engine; /* NULL: there is no plan */
-    int64_t current_cell;      /* the number of a cell with the current policy; < 0: none has it */
-    bool has_bad_updates;      /* the first cell gives them a rate */
-    bool weighted;             /* runs were added for them where that was needed */
-    bool is_checked;           /* `caucus campaign check` has accepted the plan */
+    uint64_t *current_cells;   /* the numbers of those that have the current policy of their case */
+    size_t current_count;
+    bool has_bad_updates;   /* the first cell gives them a rate */
+    bool weighted;          /* runs were added for them where that was needed */
+    bool is_checked;        /* `caucus campaign check` has accepted the plan */
     bool without_writes;    /* an earlier version made some runs, and did not count lost writes */
     bool without_aftermath; /* see RESULT_FIRST_WITH_AFTERMATH */
     bool has_strength;
@@ -150,9 +149,13 @@ char *report_json(const struct report *report);
 void report_add_figures(struct output *out, const struct report *report);
 void report_add_timelines(struct output *out, const struct report *report);
 
+/* memo.c: a text that an earlier report has stored under this key (malloc'd), or NULL. */
+char *report_recall(const struct report *report, const char *key);
+void report_remember(const struct report *report, const char *key, const char *value);
+
 /* plan.c: these need the plan, and do nothing without it. */
-void report_draw_timelines(const struct report *report, const char *gnuplot);
-void report_check_plan(struct report *report); /* sets `notes` to `current_cell` */
+int report_draw_timelines(const struct report *report, const char *gnuplot, char **reterr_why);
+void report_check_plan(struct report *report); /* sets `notes` to `current_count` */
 /* Runs `policy check` for the change from the current policy to that of the cell. */
 struct report_check report_check_cell(const struct report *report, const struct summary *cell);
 /* Simulates the cell's first run with a safety violation again, and returns a description of that

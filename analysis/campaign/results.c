@@ -86,6 +86,7 @@ static ssize_t read_record(struct results_file *f)
             f->line[size] = '\0';
         }
     }
+    /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): it loses track of getline's buffer */
     return size;
 }
 

@@ -71,6 +71,7 @@ static void count(const struct result_cell *cell, struct summary *ret)
         uint8_t k = strata != NULL ? strata->of[i] : 0;
         ret->outcomes[row->result.of[RESULT_OUTCOME]] += i < ret->runs;
         ret->aborted += i < ret->runs ? events >> SUMMARY_NOT_THROUGH & 1 : 0;
+        ret->past_trace += i < ret->runs && row->result.of[RESULT_PAST_TRACE] > 0;
         ret->shares[row->result.of[RESULT_OUTCOME]] +=
             strata != NULL ? strata->weights[k] / strata->sizes[k] : 1 / (double)cell->count;
         if (row->result.of[RESULT_VIOLATIONS] > 0 && ret->broken++ == 0) {

@@ -27,6 +27,7 @@ struct summary {
     uint64_t outcomes[RESULT_OUTCOMES], aborted; /* of the plain runs */
     double shares[RESULT_OUTCOMES];              /* the probabilities of the outcomes */
     uint64_t hits[SUMMARY_EVENTS];               /* in all runs */
+    uint64_t past_trace;                         /* plain runs that outlast the failure trace */
     uint64_t broken, broken_run; /* runs in which an invariant was, and the first of them */
     struct stats_interval events[SUMMARY_EVENTS];    /* Wilson, in a plain sample */
     struct stats_interval length[SUMMARY_QUANTILES]; /* minutes; INFINITY: it gave up or did

@@ -10,6 +10,10 @@
 #include <math.h>
 #include <sys/param.h>
 
+static const unsigned char sweep_gp[] = {
+#embed "sweep.gp" suffix(, 0)
+};
+
 #define PANELS_MAX 12u /* in the picture; the data has all */
 #define LINES_MAX  9u
 #define LABEL_MAX  60u /* characters */
@@ -167,7 +171,7 @@ static void print_script(FILE *to, const struct report *report)
             "set terminal pdfcairo size width / 140.0, height / 140.0 font 'DejaVu Sans,10' "
             "noenhanced\npoint_size = 0.55\n"
             "set encoding utf8\nset output 'sweep.pdf'\n\n%s",
-            (const char *)analysis_campaign_sweep_gp);
+            sweep_gp);
 }
 
 /* ---- the files ---- */
@@ -202,7 +206,7 @@ int sweep_draw(const struct report *report, const char *gnuplot, char **reterr_w
     CAU_OWNED char *template = xasprintf(
         "dir = ARG1\ndata = dir.'/data.txt'\nplot_name = 'sweep'\npoint_size = as_png ? 1.2 : 0.8\n"
         "load dir.'/settings.gp'\nload dir.'/terminal.gp'\n%s",
-        (const char *)analysis_campaign_sweep_gp);
+        sweep_gp);
     const struct plot plot = {.name = "sweep",
                               .title = title,
                               .description = "Simulated results; sweep.csv has the numbers.",
@@ -210,11 +214,7 @@ int sweep_draw(const struct report *report, const char *gnuplot, char **reterr_w
                               .settings = settings,
                               .data = data,
                               .png = true};
-    int rc = plot_draw(&plot, gnuplot, dir, reterr_why);
-    if (rc < 0) { /* as with the other pictures, the report is complete without it */
-        cau_replace(reterr_why, NULL);
-    }
-    return MAX(rc, 0);
+    return plot_draw(&plot, gnuplot, dir, reterr_why);
 }
 
 static void append_caption(struct cau_text *text, const struct report *report)

@@ -13,6 +13,8 @@ static const struct {
     const char *phrase, *kinds;
 } groups[] = {
     {"faults that were not selected", NULL},
+    {"failures of etcd or Patroni alone", " etcd_or_patroni_failure "},
+    {"commits that wait for a lost standby", " stalled_commits "},
     {"failed fencing", " failed_fencing "},
     {"longer timeouts", " longer_timeouts "},
     {"fence races gone wrong", " mutual_fencing isolated_node_fences late_fencing early_return "},
@@ -26,7 +28,7 @@ static const struct {
     {"failures of Pacemaker", " cluster_software_failure "},
     {"boot problems", " slow_boot startup_fail old_kernel update_falls_back "},
     {"administrators' changes",
-     " power_off standby maintenance ineligible ban add_resource delete_resource "},
+     " power_off standby maintenance ineligible inhibitor ban add_resource delete_resource "},
     {"slow nodes or links", " high_load slow_link slow_membership repository_broken "},
 };
 

@@ -31,8 +31,9 @@ struct output {
     struct position in_text, in_page;
     const struct strv *omitted; /* labels; or NULL */
     struct strv *recorded;      /* see output_record; or NULL */
-    bool omits_field;           /* the current one */
-    struct output_table table;  /* open if it has a name */
+    bool lacks_file;
+    bool omits_field;          /* the current one */
+    struct output_table table; /* open if it has a name */
 };
 
 static const char *const tone_classes[] = {"Succeeded", "Canceled", "Failed", ""};
@@ -356,6 +357,16 @@ struct output_cell *output_cell(struct output *out, const char *format, ...)
     struct output_cell *cell = ARRAY_APPEND(out->table.cells, out->table.cell_count);
     cell->text = xstrdup(sanitize(&text));
     return cell;
+}
+
+void output_set_lacks_file(struct output *out)
+{
+    out->lacks_file = true;
+}
+
+bool output_lacks_file(const struct output *out)
+{
+    return out->lacks_file;
 }
 
 int output_figure(struct output *out, const char *dir, const char *name, const char *caption)

@@ -100,6 +100,10 @@ struct output_cell {
  * other members. The table frees the strings that are not const, and borrows the others. */
 struct output_cell *output_cell(struct output *out, const char *format, ...) OUTPUT_PRINTF(2);
 
+/* Records that a picture of this output could not be written, and returns whether that happened. */
+void output_set_lacks_file(struct output *out);
+bool output_lacks_file(const struct output *out);
+
 /* Embeds DIR/NAME.svg in the page. Returns 0 or -errno. */
 int output_figure(struct output *out, const char *dir, const char *name, const char *caption);
 

@@ -13,6 +13,10 @@
 #include <string.h>
 #include <unistd.h>
 
+static const char page_js[] = {
+#embed "page.js" suffix(, 0)
+};
+
 #define CONNECTIONS  128u
 #define IDLE_SECONDS 30u
 #define WAIT_TENTHS  50 /* of a second, for a run that is just starting */
@@ -100,8 +104,7 @@ static enum MHD_Result answer(void *of, struct MHD_Connection *connection, const
         return reply(connection, MHD_HTTP_METHOD_NOT_ALLOWED, PLAIN, "This page is read-only.\n");
     }
     if (strcmp(url, "/page.js") == 0) {
-        return reply(connection, MHD_HTTP_OK, "text/javascript; charset=utf-8",
-                     (const char *)analysis_serve_page_js);
+        return reply(connection, MHD_HTTP_OK, "text/javascript; charset=utf-8", page_js);
     }
     if (strcmp(url, "/") != 0) {
         return reply(connection, MHD_HTTP_NOT_FOUND, PLAIN, "There is no such page.\n");

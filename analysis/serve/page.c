@@ -10,6 +10,10 @@
 #include <inttypes.h>
 #include <string.h>
 
+static const char page_css[] = {
+#embed "page.css" suffix(, 0)
+};
+
 #define NAMES_TOLD  4 /* of nodes that share a sentence */
 #define VOTES_DRAWN 32
 #define NEWS_MS     10000 /* a shorter wait is not read out */
@@ -230,7 +234,7 @@ static void begin_page(FILE *to, const char *state, const char *name, bool final
             "<header><b>Caucus</b><span id=\"link\"></span>"
             "<button id=\"freeze\" hidden>Freeze page</button>"
             "<span id=\"spoken\" role=\"status\"></span></header>\n<main%s>\n",
-            markup_style, (const char *)analysis_serve_page_css, final ? " data-final" : "");
+            markup_style, page_css, final ? " data-final" : "");
 }
 
 static void say_run(FILE *to, const struct sight *sight)

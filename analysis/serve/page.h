@@ -6,10 +6,6 @@
 
 #include <stdio.h>
 
-/* page.css and page.js, NUL-terminated; made by the build. */
-extern const unsigned char analysis_serve_page_css[];
-extern const unsigned char analysis_serve_page_js[];
-
 /* Of the run in `dir` (NULL: the newest), or of why it cannot be shown. Malloc'd. */
 char *serve_page(const char *dir);
 

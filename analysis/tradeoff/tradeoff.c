@@ -8,6 +8,10 @@
 
 #include <math.h>
 
+static const unsigned char tradeoff_gp[] = {
+#embed "tradeoff.gp" suffix(, 0)
+};
+
 #define TITLE      "What each policy costs (simulated)"
 #define CONFIDENCE 0.95
 #define PANELS_MAX 3u
@@ -232,10 +236,8 @@ int tradeoff_draw(const struct choice *choice, char *const *labels, const char *
 {
     struct chart chart = {.choice = choice, .labels = labels};
     choose_panels(&chart);
-    const struct plot plot = {.name = TRADEOFF_NAME,
-                              .title = TITLE,
-                              .template = analysis_tradeoff_tradeoff_gp,
-                              .png = true};
+    const struct plot plot = {
+        .name = TRADEOFF_NAME, .title = TITLE, .template = tradeoff_gp, .png = true};
     return plot_write(plot, write_chart, &chart, gnuplot, dir, reterr_why);
 }
 
@@ -243,8 +245,12 @@ void tradeoff_output(struct output *out, const struct choice *choice, char *cons
                      const char *dir, const char *command)
 {
     CAU_OWNED char *why = NULL;
-    if (tradeoff_draw(choice, labels, "gnuplot", dir, &why) != 0) {
-        cau_say(command, "note: %s", why);
+    int rc = tradeoff_draw(choice, labels, "gnuplot", dir, &why);
+    if (rc < 0) {
+        output_set_lacks_file(out);
+    }
+    if (rc != 0) {
+        cau_say(command, "%s%s", rc == PLOT_NO_GNUPLOT ? "note: " : "", why);
         return;
     }
     output_figure(out, dir, TRADEOFF_NAME, TITLE ". A square marks the current policy.");

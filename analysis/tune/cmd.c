@@ -8,6 +8,10 @@
 #include "core/util/owned.h"
 #include "core/util/strv.h"
 
+static const unsigned char front_gp[] = {
+#embed "front.gp" suffix(, 0)
+};
+
 #define TITLE "Duration and risk of the policies that were tried"
 
 struct request {
@@ -67,7 +71,7 @@ static int draw(const char *dir, bool quiet)
         return cau_say_why("tune", why, CAU_EXIT_INPUT);
     }
     CAU_OWNED char *settings = settings_of(table);
-    const struct plot plot = {"front", TITLE, NULL, analysis_tune_front_gp, settings, table, true};
+    const struct plot plot = {"front", TITLE, NULL, front_gp, settings, table, true};
     int rc = plot_draw(&plot, "gnuplot", dir, &why);
     if (rc != 0) {
         return cau_say_why("tune", why, rc < 0 ? CAU_EXIT_INPUT : 0);
@@ -82,6 +86,8 @@ void tune_output_chart(struct output *out, const char *dir)
 {
     if (draw(dir, true) == 0) {
         output_figure(out, dir, "front", TITLE);
+    } else {
+        output_set_lacks_file(out);
     }
 }
 

@@ -1,6 +1,7 @@
 /* See cmd.h. It reads nothing but DIR/verify.json. */
 #include "analysis/verify/cmd.h"
 
+#include "analysis/plot.h"
 #include "analysis/verify/answer.h"
 #include "core/cli/command.h"
 #include "core/driver/output.h"
@@ -21,9 +22,10 @@ int verify_report_write(const char *dir, bool quiet)
         (why = cau_output_check_files(dir, CAU_OUTPUT_VERIFY_PAGE, NULL)) != NULL) {
         return cau_fail(COMMAND, CAU_EXIT_INPUT, "%s", why);
     }
-    if (answer_draw_chart(&answer, &why) != 0) {
+    int drawn = answer_draw_chart(&answer, &why);
+    if (drawn != 0) {
         cau_output_remove(dir, CAU_OUTPUT_VERIFY_PAGE);
-        cau_say(COMMAND, "note: %s", why);
+        cau_say(COMMAND, "%s%s", drawn == PLOT_NO_GNUPLOT ? "note: " : "", why);
     }
     OUTPUT *out = verify_report_output(answer.root, dir, why);
     CAU_OWNED char *path = xasprintf("%s/index.html", dir);
@@ -35,7 +37,7 @@ int verify_report_write(const char *dir, bool quiet)
     if (!quiet) {
         printf("Page       %s\n", path);
     }
-    return 0;
+    return drawn < 0 ? CAU_EXIT_INPUT : 0;
 }
 
 static int report(void *request)

@@ -45,7 +45,10 @@ bool cau_node_installs_live(const struct cau_core *core, const struct cau_node *
 bool cau_node_was_postponed(const struct cau_node *node);
 /* Is it dead, or cut off for longer than an installer may restart the cluster's software? */
 bool cau_node_is_down(const struct cau_core *core, const struct cau_node *node);
+/* The one deadline of every wait for a node that is down [SPEC 5.11]. */
 cau_msec cau_down_limit(const struct cau_core *core, const struct cau_node *node);
+/* Has the node failed after the run worked on it, and is it still down at that deadline? */
+bool cau_node_is_given_up(const struct cau_core *core, const struct cau_node *node);
 bool cau_drains_guarded(const struct cau_core *core);
 /* Would its drain never end, because a resource on it cannot move? */
 bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node);
@@ -58,9 +61,9 @@ cau_msec cau_service_settles_at(const struct cau_core *core, const struct cau_no
 bool cau_service_waits_for_spare(const struct cau_node *node);
 bool cau_service_others_out(const struct cau_core *core, const struct cau_node *node);
 bool cau_service_others_may_be_out(const struct cau_core *core, const struct cau_node *node);
-/* Does the policy hold primaries for returning replicas [SPEC 9.12]? */
-bool cau_holds_enabled(const struct cau_core *core);
-/* Does the failback wait until the node's services have recovered? [SPEC 9.6, 9.12] */
+/* Does the policy ban outdated copies [SPEC 9.24]? */
+bool cau_bans_enabled(const struct cau_core *core);
+/* Does the failback wait until the node's services have recovered? [SPEC 9.6] */
 bool cau_failback_is_deferred(const struct cau_core *core, const struct cau_node *node);
 /* For a dry run: is the node's drain certain to be needed, and to be refused? [SPEC 1.6] */
 bool cau_service_would_refuse(const struct cau_core *core, const struct cau_node *node);
@@ -70,8 +73,11 @@ bool cau_node_may_be_out(const struct cau_node *node);
 /* In maintenance mode the cluster neither starts nor monitors the node's services, so they cannot
  * be judged. Returns that reason, or CAU_WHY_NONE [SPEC 11.3]. */
 enum cau_reason cau_maintenance_reason(const struct cau_core *core, const struct cau_node *node);
-/* Without quorum, and while another node is unclean, the cluster starts nothing. Returns that
- * reason, or CAU_WHY_NONE [SPEC 9.21]. */
+/* Returns why the view proves nothing, or CAU_WHY_NONE: from a partition without quorum, healthy
+ * nodes look dead. */
+enum cau_reason cau_view_obstacle(const struct cau_core *core);
+/* Returns why the node's services cannot be judged, or CAU_WHY_NONE: the view proves nothing, or
+ * the cluster can start nothing. A wait must ask this before it blames the node [SPEC 9.21]. */
 enum cau_reason cau_recovery_obstacle(const struct cau_core *core, const struct cau_node *node);
 /* The checks that the policy makes after a node's return: enum cau_check_kind. */
 uint8_t cau_policy_checks(const struct cau_core *core);
@@ -79,8 +85,11 @@ uint8_t cau_policy_checks(const struct cau_core *core);
 bool cau_result_counts_as_failed(const struct cau_node *node);
 
 /* ---- canary.c ---- */
+/* Makes a node that was worked on a canary, if the run lacks one. */
+void cau_canary_enlist(const struct cau_core *core, struct cau_node *node);
+/* Is it a canary whose failure still stops the run? */
 bool cau_canary_is(const struct cau_core *core, const struct cau_node *node);
-/* Must it wait for the canaries? */
+/* Must it wait for the canaries, to be admitted or for the first action of its turn? */
 bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node);
 bool cau_canary_is_last(const struct cau_core *core, const struct cau_node *node);
 
@@ -143,6 +152,9 @@ uint32_t cau_trouble_time(const struct cau_core *core, cau_msec at);
 void cau_node_date_trouble(const struct cau_core *core, struct cau_node *node);
 void cau_node_error(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                     struct cau_actions *ret);
+void cau_node_record_work(const struct cau_core *core, struct cau_node *node, enum cau_work kind);
+/* The latest suspend is known to have had no effect. */
+void cau_node_forget_suspend(struct cau_node *node);
 void cau_node_mark_resumed(struct cau_core *core, struct cau_node *node);
 /* Does nothing if the node already counts as suspended. */
 void cau_node_mark_suspended(struct cau_core *core, struct cau_node *node);
@@ -173,7 +185,8 @@ void cau_new_attempt_rows(struct cau_core *core, struct cau_node *node);
 bool cau_misses_feature(const struct cau_core *core, const struct cau_node *node);
 bool cau_installs_feature(const struct cau_core *core, const struct cau_node *node);
 uint64_t cau_feature_target(const struct cau_core *core, const struct cau_node *node);
-uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node, uint8_t plugin);
+uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node, uint8_t plugin,
+                        uint32_t most);
 /* Are Pacemaker and Corosync to be stopped for the installation whose turn it is? [SPEC 9.8] */
 bool cau_install_stops_stack(const struct cau_core *core, const struct cau_node *node);
 void cau_count_rows(const struct cau_core *core, const struct cau_node *node,
@@ -188,7 +201,6 @@ bool cau_plugin_follows_failure(const struct cau_core *core, const struct cau_no
 bool cau_plugin_has_work(const struct cau_core *core, const struct cau_node *node, uint8_t plugin);
 bool cau_work_left(const struct cau_core *core, const struct cau_node *node);
 bool cau_work_none(const struct cau_core *core, const struct cau_node *node);
-bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *node);
 /* Has its latest scan listed an update of one of these kinds? `kinds` is enum cau_row_kind. */
 bool cau_has_row(const struct cau_core *core, const struct cau_node *node, uint8_t kinds);
 
@@ -211,6 +223,9 @@ void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reas
 enum cau_reason cau_node_lacks(const struct cau_core *core, const struct cau_node *node);
 /* Begins the watch over a node whose work is over, if the run has changed it. */
 void cau_watch_begin(const struct cau_core *core, struct cau_node *node);
+/* Begins the watch if the cluster shows that the node's standby has ended. A predecessor may have
+ * resumed the node and lost the write that records it [SPEC 11.1]. */
+void cau_watch_begin_if_returned(const struct cau_core *core, struct cau_node *node);
 void cau_watch_set_doubt(struct cau_core *core, struct cau_node *node, enum cau_doubt doubt);
 /* Records that the node has left the cluster or booted without our doing. */
 void cau_node_went_down(struct cau_core *core, struct cau_node *node);

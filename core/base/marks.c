@@ -39,7 +39,7 @@ static bool is_doubtful(const struct cau_core *core, const struct cau_node *node
         was_unstable |= other->events.unstable_service == service;
         failed_once |=
             other->events.failed_service == service ||
-            (!other->stored.begun && other->facts.monitor_failed == service &&
+            (!cau_was_worked_on(other) && other->facts.monitor_failed == service &&
              other->facts.monitor_failed_at >= core->start && node->facts.instance_lost == 0);
         failed_more |= other->facts.service_failed != 0 || other->events.failed_twice;
     }
@@ -88,7 +88,7 @@ bool cau_node_was_updated(const struct cau_core *core, const struct cau_node *no
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
     /* A restart may put an earlier run's update into effect. */
     return succeeded + node->restarts > 0 || node->local.installed_unseen ||
-           (node->stored.begun && (failed > 0 || node->status == CAU_STATUS_SUCCEEDED));
+           (cau_was_worked_on(node) && (failed > 0 || node->status == CAU_STATUS_SUCCEEDED));
 }
 
 void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reason why,
@@ -99,8 +99,7 @@ void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reas
     if (core->plan.policy.rollback ? updated && cau_mark_of(node).why != CAU_WHY_NONE
                                    : updated || node->local.on_trial) {
         core->notes |= CAU_NOTE_SUSPECT;
-        if (why == CAU_WHY_GATE_TIMEOUT &&
-            (core->observer_count == 0 || cau_recovery_obstacle(core, node) != CAU_WHY_NONE)) {
+        if (why == CAU_WHY_GATE_TIMEOUT && cau_recovery_obstacle(core, node) != CAU_WHY_NONE) {
             why = CAU_WHY_UNCHECKED; /* [SPEC 9.21] */
         }
         if (core->plan.policy.rollback && why == CAU_WHY_SERVICE_FAILED) {

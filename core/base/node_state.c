@@ -195,6 +195,22 @@ void cau_node_error(struct cau_core *core, struct cau_node *node, enum cau_reaso
     cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
 }
 
+void cau_node_record_work(const struct cau_core *core, struct cau_node *node, enum cau_work kind)
+{
+    node->stored.work |= (uint8_t)kind;
+    cau_canary_enlist(core, node);
+}
+
+void cau_node_forget_suspend(struct cau_node *node)
+{
+    if (cau_is_suspended(node) && !node->attempt.drained_before) {
+        node->stored.work &= (uint8_t)~CAU_WORK_DRAIN;
+        node->stored.canary &= cau_was_worked_on(node);
+    }
+    node->stored.out = CAU_OUT_NO;
+    node->suspended_at = CAU_NEVER;
+}
+
 void cau_node_mark_resumed(struct cau_core *core, struct cau_node *node)
 {
     if (node->suspended_at != CAU_NEVER) {

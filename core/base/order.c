@@ -144,7 +144,8 @@ static bool is_candidate(const struct cau_core *core, const struct cau_node *nod
 {
     /* The trials may release what is withheld from it. */
     bool has_work = !cau_work_none(core, node) || (node->stored.withholds && !node->local.on_trial);
-    return !cau_final(node->state) && !node->stored.begun && has_work && !node->facts.maintenance;
+    return !cau_final(node->state) && !cau_was_worked_on(node) && has_work &&
+           !node->facts.maintenance;
 }
 
 /* The self-updating role does not count: the choice would follow it from node to node forever. */
@@ -233,16 +234,16 @@ static void restore_auto_order(struct cau_core *core)
 }
 
 /* Puts the nodes with untried services ahead, and decides how many of the first nodes are canaries.
- * `begun` nodes were worked on already, by a coordinator with another policy. */
-static void choose_auto(struct cau_core *core, uint32_t begun)
+ * `worked_on` nodes were worked on already, by a coordinator with another policy. */
+static void choose_auto(struct cau_core *core, uint32_t worked_on)
 {
     struct selection selection = {0};
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *node = cau_node_at(core, i);
-        selection.tried |= node->stored.begun ? node->facts.services : 0;
+        selection.tried |= cau_was_worked_on(node) ? node->facts.services : 0;
     }
     /* An update that crashes all canaries must leave a majority of the nodes. */
-    uint32_t limit = (core->plan.node_count - 1) / 2, position = begun, first_site = 0;
+    uint32_t limit = (core->plan.node_count - 1) / 2, position = worked_on, first_site = 0;
     core->auto_canaries = 1;
     for (uint32_t place = 0; place < core->plan.node_count; place++) {
         if (!is_candidate(core, cau_node_at(core, cau_order(core)[place]))) {
@@ -251,7 +252,7 @@ static void choose_auto(struct cau_core *core, uint32_t begun)
         advance_most_untried(core, place, &selection);
         struct cau_node *node = cau_node_at(core, cau_order(core)[place]);
         uint32_t site = cau_plan_node_at(core, cau_order(core)[place])->site_order;
-        if (position++ == begun) {
+        if (position++ == worked_on) {
             first_site = site;
         } else if (site != first_site || node->facts.roles_promoted > 0) {
             limit = 0;
@@ -269,7 +270,7 @@ void cau_canary_choose(struct cau_core *core)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; core->plan.policy.canary > 0 && i < core->plan.node_count; i++) {
-        count += cau_node_at(core, i)->stored.begun;
+        count += cau_was_worked_on(cau_node_at(core, i));
     }
     if (core->plan.policy.canary == CAU_CANARY_AUTO) {
         if (count > 0 && core->auto_canaries > 0) {

@@ -39,12 +39,13 @@ bool cau_node_installs_live(const struct cau_core *core, const struct cau_node *
     return true;
 }
 
-/* By a window or begin_until [SPEC 2.10, 2.5], or a refused drain that may pass [SPEC 9.2]. */
+/* By a window, begin_until or the canaries [SPEC 2.10, 2.5, 2.12], or a refused drain that may pass
+ * [SPEC 9.2]. */
 bool cau_node_was_postponed(const struct cau_node *node)
 {
     bool refused = cau_reason_has(node->error, CAU_REASON_DRAIN_REFUSED);
     return node->error == CAU_WHY_WINDOW_CLOSED || node->error == CAU_WHY_BEGIN_UNTIL ||
-           (refused && !node->stored.no_retry);
+           node->error == CAU_WHY_CANARY || (refused && !node->stored.no_retry);
 }
 
 bool cau_node_is_down(const struct cau_core *core, const struct cau_node *node)
@@ -54,16 +55,20 @@ bool cau_node_is_down(const struct cau_core *core, const struct cau_node *node)
     return !cau_is_there(node) && (cau_node_is_unclean(core, node) || long_gone);
 }
 
-/* Until when the run's end waits for a failed node that is down, to resume it: as long as a restart
- * may take, and again if it is our restart that it is late from; else not after a stop. */
 cau_msec cau_down_limit(const struct cau_core *core, const struct cau_node *node)
 {
     cau_msec since = node->gone_since != CAU_NEVER ? node->gone_since : node->since;
-    cau_msec timeout = core->plan.policy.reboot_timeout_ms;
-    if (cau_stopping(core) && !cau_restart_lost(node)) {
-        return since + CAU_DOWN_MS;
+    if (cau_restart_lost(node)) {
+        return since; /* it has had its time */
     }
-    return cau_msec_add(cau_msec_add(since, timeout), cau_restart_lost(node) ? timeout : 0);
+    return cau_msec_add(since,
+                        cau_stopping(core) ? CAU_DOWN_MS : core->plan.policy.reboot_timeout_ms);
+}
+
+bool cau_node_is_given_up(const struct cau_core *core, const struct cau_node *node)
+{
+    return cau_was_worked_on(node) && cau_result_counts_as_failed(node) && !node->facts.member &&
+           core->now >= cau_down_limit(core, node);
 }
 
 /* A forced pause and a single node accept that services stop [SPEC 9.7]. */
@@ -113,7 +118,7 @@ static bool may_be_out_or_returning(const struct cau_node *node)
  * failed monitor on a node that the run has changed, the period of observation covers that. */
 static cau_msec score_trusted_at(const struct cau_node *node, const struct cau_node *peer)
 {
-    if (peer->facts.monitor_failed == 0 || peer->stored.begun) {
+    if (peer->facts.monitor_failed == 0 || cau_was_worked_on(peer)) {
         return peer->epoch.score_due_at;
     }
     /* `since` bounds the wait, even with a wrong clock or further failures. */
@@ -162,7 +167,7 @@ uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_nod
     if (peer == NULL) {
         return 0;
     }
-    return peer->stored.begun ? peer->facts.service_monitored : peer->facts.monitor_failed;
+    return cau_was_worked_on(peer) ? peer->facts.service_monitored : peer->facts.monitor_failed;
 }
 
 bool cau_service_others_may_be_out(const struct cau_core *core, const struct cau_node *node)
@@ -218,13 +223,31 @@ enum cau_reason cau_maintenance_reason(const struct cau_core *core, const struct
     return node->facts.maintenance ? CAU_WHY_NODE_MAINTENANCE : CAU_WHY_NONE;
 }
 
+enum cau_reason cau_view_obstacle(const struct cau_core *core)
+{
+    if (!core->whole_seen || core->observer_count == 0) {
+        return CAU_WHY_NO_VIEW;
+    }
+    if (!core->settled) {
+        return CAU_WHY_UNSETTLED;
+    }
+    return core->quorate ? CAU_WHY_NONE : CAU_WHY_NOT_QUORATE;
+}
+
 enum cau_reason cau_recovery_obstacle(const struct cau_core *core, const struct cau_node *node)
 {
-    if (!core->quorate) {
-        return CAU_WHY_NOT_QUORATE;
+    enum cau_reason why = cau_view_obstacle(core);
+    if (why != CAU_WHY_NONE) {
+        return why;
     }
     if (core->unclean_count > (uint32_t)!node->facts.clean) {
         return CAU_WHY_OTHER_NODE_UNCLEAN;
+    }
+    if (node->facts.ban_wait == CAU_BAN_WAIT_REBUILD) {
+        return CAU_WHY_COPY_NEEDS_REBUILD;
+    }
+    if (node->facts.ban_due != 0 && core->bans.refused) {
+        return CAU_WHY_BAN_REFUSED;
     }
     return node->facts.awaits_primary != 0 ? CAU_WHY_NO_PRIMARY : CAU_WHY_NONE;
 }
@@ -241,15 +264,15 @@ bool cau_result_counts_as_failed(const struct cau_node *node)
            node->why != CAU_WHY_OLD_KERNEL;
 }
 
-bool cau_holds_enabled(const struct cau_core *core)
+bool cau_bans_enabled(const struct cau_core *core)
 {
-    return core->plan.policy.recover_limit_ms > 0 && core->plan.policy.pause != CAU_PAUSE_NO_DRAIN;
+    return core->plan.policy.recover_limit_ms > 0;
 }
 
 bool cau_failback_is_deferred(const struct cau_core *core, const struct cau_node *node)
 {
     uint8_t mode = core->plan.policy.failback;
     return mode == CAU_FAILBACK_KEEP_PROMOTED ||
-           (mode == CAU_FAILBACK_IMMEDIATE && cau_holds_enabled(core) &&
-            node->facts.service_monitored != 0);
+           (mode == CAU_FAILBACK_IMMEDIATE && cau_bans_enabled(core) &&
+            (node->facts.service_monitored != 0 || node->facts.banned_copy != 0));
 }

@@ -224,7 +224,7 @@ static void update_unfinished(struct cau_core *core, struct cau_node *node)
         unfinished |= (row->kinds & CAU_ROW_UNFINISHED) &&
                       (row->outcome == CAU_UPDATE_FAILED || node->stored.unfinished);
     }
-    node->stored.unfinished = unfinished && node->stored.begun && !core->plan.policy.rollback;
+    node->stored.unfinished = unfinished && cau_was_worked_on(node) && !core->plan.policy.rollback;
     core->any_unfinished |= node->stored.unfinished;
 }
 
@@ -390,11 +390,12 @@ uint64_t cau_feature_target(const struct cau_core *core, const struct cau_node *
     return sum;
 }
 
-/* How many of a plug-in's updates are worth an installation now. */
-uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node, uint8_t plugin)
+/* How many of a plug-in's updates are worth an installation now. Counts no further than `most`. */
+uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node, uint8_t plugin,
+                        uint32_t most)
 {
     uint32_t count = 0;
-    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+    for (uint32_t i = node->rows; i != CAU_NONE && count < most; i = cau_row_at(core, i)->next) {
         const struct cau_row *row = cau_row_at(core, i);
         count += row->plugin == plugin && row->offered && !row->failed_now;
     }
@@ -448,14 +449,14 @@ bool cau_plugin_has_work(const struct cau_core *core, const struct cau_node *nod
 {
     return (node->attempt.plugins_broken & 1u << plugin) == 0 &&
            !cau_plugin_follows_failure(core, node, plugin) &&
-           cau_to_install(core, node, plugin) > 0;
+           cau_to_install(core, node, plugin, 1) > 0;
 }
 
 /* Is something left to install in this attempt? */
 bool cau_work_left(const struct cau_core *core, const struct cau_node *node)
 {
-    for (uint8_t i = 0; i < core->plan.plugin_count; i++) {
-        if (cau_plugin_has_work(core, node, i)) {
+    for (uint32_t i = 0; i < core->plan.plugin_count; i++) {
+        if (cau_plugin_has_work(core, node, (uint8_t)i)) {
             return true;
         }
     }
@@ -467,20 +468,6 @@ bool cau_work_none(const struct cau_core *core, const struct cau_node *node)
 {
     return node->epoch.scanned && node->error == CAU_WHY_NONE && !cau_work_left(core, node) &&
            !node->facts.restart_needed && core->plan.policy.pause != CAU_PAUSE_DRAIN_AND_REBOOT;
-}
-
-/* `begun` may rest on an intent alone: may anything have been done? */
-bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *node)
-{
-    uint32_t succeeded, failed;
-    bool retryable;
-    cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    /* A restart that was owed before the run does not count. */
-    bool needs_restart =
-        node->facts.restart_needed && !(node->stored.restart_for & CAU_FOR_EARLIER_RUN);
-    return node->stored.begun &&
-           (node->attempt.install_unknown || needs_restart || node->suspended_ms > 0 ||
-            node->restarts + succeeded + failed > 0);
 }
 
 bool cau_has_installed(const struct cau_core *core, const struct cau_node *node,

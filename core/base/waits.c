@@ -8,6 +8,9 @@ cau_msec cau_wait_timeout(const struct cau_core *core, uint8_t why)
     if (cau_reason_has(why, CAU_REASON_NO_TIMEOUT)) {
         return CAU_NEVER;
     }
+    if (why == CAU_WHY_INHIBITED) {
+        return policy->not_now_limit_ms; /* [SPEC 2.16] */
+    }
     return cau_reason_has(why, CAU_REASON_REBOOT_TIMEOUT) ? policy->reboot_timeout_ms
                                                           : policy->quorum_wait_ms;
 }
@@ -29,8 +32,11 @@ cau_msec cau_wait_left(cau_msec timeout, cau_msec credit)
 cau_msec cau_wait_end(const struct cau_core *core, const struct cau_node *node)
 {
     cau_msec timeout = cau_wait_timeout(core, node->why);
-    return cau_msec_add(node->step.blocked_since,
-                        cau_wait_left(timeout, cau_wait_credit(node, node->why)));
+    cau_msec end = cau_msec_add(node->step.blocked_since,
+                                cau_wait_left(timeout, cau_wait_credit(node, node->why)));
+    bool is_down = cau_reason_has(node->why, CAU_REASON_NODE_DOWN) && node->gone_since != CAU_NEVER;
+    bool is_overdue = cau_reason_has(node->why, CAU_REASON_NODE_FAULT) && cau_restart_lost(node);
+    return is_down || is_overdue ? cau_msec_min(end, cau_down_limit(core, node)) : end;
 }
 
 void cau_wait_carry(struct cau_node *node, uint8_t why, cau_msec waited)
@@ -45,8 +51,9 @@ cau_msec cau_doubt_end(const struct cau_core *core, const struct cau_node *node)
     const struct cau_policy *policy = &core->plan.policy;
     cau_msec limit = cau_stopping(core) ? CAU_DOWN_MS : CAU_LOST_GRACE_MS;
     if (node->epoch.doubt == CAU_DOUBT_RETURN) {
-        limit = policy->reboot_timeout_ms;
-    } else if (node->epoch.doubt == CAU_DOUBT_SERVICES) {
+        return cau_msec_max(node->epoch.doubt_since, cau_down_limit(core, node));
+    }
+    if (node->epoch.doubt == CAU_DOUBT_SERVICES) {
         limit =
             cau_msec_min(policy->recover_limit_ms, cau_stopping(core) ? CAU_PROOF_MS : CAU_NEVER);
     } else if (node->epoch.doubt == CAU_DOUBT_OBSERVING) {

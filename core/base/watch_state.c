@@ -17,11 +17,19 @@ enum cau_reason cau_node_lacks(const struct cau_core *core, const struct cau_nod
 
 void cau_watch_begin(const struct cau_core *core, struct cau_node *node)
 {
-    if (node->stored.watch == CAU_WATCH_OFF && node->stored.begun &&
+    if (node->stored.watch == CAU_WATCH_OFF && cau_was_worked_on(node) &&
         cau_node_was_updated(core, node)) {
         /* After an error it may be down, or on a boot that its turn has not seen. */
         bool back = node->error == CAU_WHY_NONE && node->facts.standby != CAU_STANDBY_OURS;
         node->stored.watch = back ? CAU_WATCH_ON : CAU_WATCH_AWAY;
+    }
+}
+
+void cau_watch_begin_if_returned(const struct cau_core *core, struct cau_node *node)
+{
+    if (cau_is_suspended(node) && cau_node_resumed_by_other(node) && !node->facts.busy &&
+        node->error == CAU_WHY_NONE) {
+        cau_watch_begin(core, node);
     }
 }
 

@@ -2,6 +2,7 @@
  * by the environment, which is changed for a moment. */
 #include "core/cli/calendar.h"
 
+#include "core/util/file.h"
 #include "core/util/owned.h"
 
 #include <time.h>
@@ -68,6 +69,55 @@ cau_msec cau_zone_moment(const char *zone, int32_t day, int32_t second)
     cau_msec at = moment_of(day, second);
     leave_zone(before);
     return at;
+}
+
+/* ---- this machine's zone ---- */
+
+/* Compares the zone's clock with this machine's, on each day of the coming year. */
+static bool is_local_zone(const char *zone)
+{
+    time_t now = time(NULL), offsets[366];
+    bool same = true;
+    tzset();
+    for (size_t day = 0; day < ARRAY_SIZE(offsets); day++) {
+        offsets[day] = offset_at(now + (time_t)day * CAU_DAY_S);
+    }
+    char *before = enter_zone(zone);
+    for (size_t day = 0; day < ARRAY_SIZE(offsets); day++) {
+        same &= offsets[day] == offset_at(now + (time_t)day * CAU_DAY_S);
+    }
+    leave_zone(before);
+    return same;
+}
+
+/* Returns "Europe/Berlin" for ":Europe/Berlin" or "/usr/share/zoneinfo/Europe/Berlin", malloc'd. */
+static char *extract_zone_name(const char *text)
+{
+    text = text != NULL ? text + (*text == ':') : "";
+    const char *folder = strstr(text, "zoneinfo/");
+    text = folder != NULL ? folder + strlen("zoneinfo/") : text;
+    return xstrndup(text, strcspn(text, "\n"));
+}
+
+bool cau_calendar_name_zone(char **rules, uint32_t count)
+{
+    if (count == 0 || *cau_calendar_zoned(rules, count).zone != '\0') {
+        return true;
+    }
+    /* The C library does not tell the name. Each of these may be missing or out of date. */
+    CAU_OWNED char *link = realpath("/etc/localtime", NULL);
+    CAU_OWNED char *file = cau_read_path("/etc/timezone", CAU_ZONE_MAX, NULL);
+    CAU_OWNED char *variable = extract_zone_name(getenv("TZ"));
+    const char *const candidates[] = {variable, link, file, "UTC"};
+    for (size_t i = 0; i < ARRAY_SIZE(candidates); i++) {
+        CAU_OWNED char *name = extract_zone_name(candidates[i]);
+        char zone[CAU_ZONE_MAX];
+        if (*name != '\0' && cau_zone_read(name, strlen(name), zone) && is_local_zone(zone)) {
+            cau_replace(&rules[0], xasprintf("%s %s", rules[0], name));
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- days ---- */

@@ -59,6 +59,10 @@ bool cau_calendar_has_equal_ends(char *const *rules, uint32_t count);
 /* The first rule that names a zone; else the last. */
 struct cau_calendar_rule cau_calendar_zoned(char *const *rules, uint32_t count);
 
+/* Appends this machine's zone to the first rule, unless a rule names a zone. The rules then mean
+ * the same on every machine. Returns false if this machine's zone has no name. */
+bool cau_calendar_name_zone(char **rules, uint32_t count);
+
 /* The times after `after` that some rule names and no exception does, joined where they touch; a
  * single time of day lasts a second. At most `max`, within nine years. Returns how many. */
 uint32_t cau_calendar_windows(char *const *rules, uint32_t count, cau_msec after,

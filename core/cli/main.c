@@ -238,7 +238,7 @@ static int made_or_said(char **argv)
 static int report(char **argv)
 {
     bool verb = streq(argv[1], "list") || streq(argv[1], "show") || streq(argv[1], "export") ||
-                streq(argv[1], "keep");
+                streq(argv[1], "audit") || streq(argv[1], "keep");
     bool cluster = false;
     for (int i = 2; verb && argv[i] != NULL; i++) {
         cluster |= argv[i][0] != '-' && strcmp(argv[i - 1], "--format") != 0 &&

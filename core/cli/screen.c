@@ -261,18 +261,21 @@ static void say_down(const struct cau_status_node *node, cau_msec now, struct ca
 {
     char time[32];
     write_elapsed(now - node->gone_since, time);
-    cau_text_printf(ret, "%sdown for %s", node->why == CAU_WHY_FENCED ? "fenced, " : "", time);
+    bool is_member = node->why == CAU_WHY_NODE_UNREACHABLE;
+    cau_text_printf(ret, "%s%s for %s", node->why == CAU_WHY_FENCED ? "fenced, " : "",
+                    is_member ? "unreachable" : "down", time);
     if (node->gone_until != CAU_NEVER) {
         write_elapsed(node->gone_until - now, time);
         cau_text_printf(ret, ", waiting another %s", time);
     }
-    cau_text_say(ret, "; check its console");
+    cau_text_printf(ret, "; %s", is_member ? cau_reason_hint(node->why) : "check its console");
 }
 
 /* Who keeps it waiting, where that is a node that is down. */
 static void say_held_up(const struct cau_screen *screen, uint8_t why, struct cau_text *ret)
 {
     bool votes = why == CAU_WHY_QUORUM_WOULD_BE_LOST;
+    bool are_members = true;
     uint32_t count = 0;
     for (uint32_t i = 0; i < screen->names->node_count; i++) {
         const struct cau_status_node *other = &screen->nodes[i];
@@ -283,14 +286,16 @@ static void say_held_up(const struct cau_screen *screen, uint8_t why, struct cau
                             : votes   ? ""
                                       : "waits for ",
                             screen->names->nodes[i]);
+            are_members &= other->why == CAU_WHY_NODE_UNREACHABLE;
             count++;
         }
     }
     if (count > 0) {
         const char *are = count == 1 ? "is" : "are";
         cau_text_printf(ret,
-                        votes ? " %s out of service, and quorum cannot spare another node"
-                              : ", which %s down",
+                        votes         ? " %s out of service, and quorum cannot spare another node"
+                        : are_members ? ", which %s unreachable"
+                                      : ", which %s down",
                         are);
     }
 }
@@ -320,9 +325,8 @@ static void explain(const struct cau_screen *screen, const struct cau_status_nod
  * word. Where there is no reason, what it does; the state says that as well, so whole or not. */
 static void put_why(struct line *line, const struct cau_status_node *node, const char *why)
 {
-    const char *does = "";
     if (*why == '\0') {
-        does = !cau_final(node->state) ? cau_state_text(node->state)->activity : "";
+        const char *does = !cau_final(node->state) ? cau_state_text(node->state)->activity : "";
         put(line, cau_columns(does) <= line->left ? does : "", line->left, false);
         return;
     }

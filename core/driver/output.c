@@ -3,6 +3,7 @@
 
 #include "core/util/file.h"
 #include "core/util/json_comments.h"
+#include "core/util/sha256.h"
 #include "core/util/strv.h"
 #include "core/util/text.h"
 
@@ -17,6 +18,7 @@
 
 #define HEAD_SIZE 16384 /* a signature lies within these first bytes */
 #define COPY_MAX  (16u << 20)
+#define CHECKSUMS ".checksums" /* lines of sha256sum, for every version of a file that we wrote */
 
 enum file_type {
     PLAIN,
@@ -62,6 +64,20 @@ static struct strv find_paths(const char *dir, const struct output_file *file, u
     return paths;
 }
 
+/* A file whose line ends were converted, as by Git on Windows, is still the same file. */
+static char *remove_returns(char *text)
+{
+    if (text != NULL) {
+        char *to = text;
+        for (const char *from = text; *from != '\0'; from++) {
+            *to = *from;
+            to += *from != '\r';
+        }
+        *to = '\0';
+    }
+    return text;
+}
+
 static bool has_signature(const char *path, const char *signature)
 {
     char head[HEAD_SIZE + 1] = "";
@@ -71,7 +87,44 @@ static bool has_signature(const char *path, const char *signature)
     }
     ssize_t size = pread(fd, head, HEAD_SIZE, 0);
     close(fd);
-    return size > 0 && fnmatch(signature, head, 0) == 0;
+    return size > 0 && fnmatch(signature, remove_returns(head), 0) == 0;
+}
+
+/* Returns the line of CHECKSUMS for these contents, malloc'd. */
+static char *format_checksum(const char *name, const char *text)
+{
+    char digest[SHA256_HEX_SIZE];
+    return xasprintf("%s  %s\n", sha256_hex(text, strlen(text), digest), name);
+}
+
+static bool is_edited(const char *path, size_t size)
+{
+    const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
+    CAU_OWNED char *list_path = xasprintf("%.*s" CHECKSUMS, (int)(name - path), path);
+    CAU_OWNED char *list = remove_returns(cau_read_path(list_path, COPY_MAX, NULL));
+    CAU_OWNED char *ending = xasprintf("  %s\n", name);
+    if (list == NULL || strstr(list, ending) == NULL) {
+        return false;
+    }
+    CAU_OWNED char *text = remove_returns(cau_read_path(path, size, NULL));
+    CAU_OWNED char *line = text != NULL ? format_checksum(name, text) : NULL;
+    return line == NULL || strstr(list, line) == NULL;
+}
+
+int cau_output_write_editable(const char *dir, const char *name, const char *text)
+{
+    CAU_OWNED char *path = xasprintf("%s/%s", dir, name);
+    CAU_OWNED char *list_path = xasprintf("%s/" CHECKSUMS, dir);
+    CAU_OWNED char *list = remove_returns(cau_read_path(list_path, COPY_MAX, NULL));
+    CAU_OWNED char *line = format_checksum(name, text);
+    if (list == NULL || strstr(list, line) == NULL) {
+        cau_replace(&list, xasprintf("%s%s", list != NULL ? list : "", line));
+        int rc = cau_file_replace(list_path, 0644, list, strlen(list));
+        if (rc != 0) {
+            return rc;
+        }
+    }
+    return cau_file_replace(path, 0644, text, strlen(text));
 }
 
 /* Returns why `path` must not be replaced, or NULL. An empty file has nothing to lose, and an
@@ -106,7 +159,7 @@ static const char *reason_to_keep(const char *path, const struct output_file *fi
     }
     bool ours =
         has_signature(path, file->signatures[0]) || has_signature(path, file->signatures[1]);
-    return ours ? NULL : foreign;
+    return !ours ? foreign : is_edited(path, (size_t)status.st_size) ? "was edited" : NULL;
 }
 
 static char *format_refusal(const char *path, const char *reason)

@@ -31,6 +31,8 @@ enum cau_output_group {
     CAU_OUTPUT_CAMPAIGN = 1 << 15,
     CAU_OUTPUT_CAMPAIGN_REPORT = 1 << 16,
     CAU_OUTPUT_PLAN = 1 << 17,
+    CAU_OUTPUT_SCENARIO = 1 << 18, /* these two repeat a study */
+    CAU_OUTPUT_COMMAND = 1 << 19,
 
     CAU_OUTPUT_SIMULATED_RUN = CAU_OUTPUT_MANIFEST | CAU_OUTPUT_RUN_DATA | CAU_OUTPUT_RUN_PAGE,
 };
@@ -52,6 +54,10 @@ char *cau_output_check_unedited(const char *path, const char *copy, const char *
 /* Checks that a file named by the user is neither one of the `inputs` nor part of a real run's
  * record. An input is a file, a run directory, "-" or NULL. `path` may be NULL. */
 char *cau_output_check_named(const char *path, const char *const *inputs, size_t input_count);
+
+/* Writes a file that users may edit, and records its checksum in the directory. The checks refuse
+ * to replace the file once it differs. Returns 0 or -errno. */
+int cau_output_write_editable(const char *dir, const char *name, const char *text);
 
 /* Replaces a file named by the user, or writes to it if it is a device or a pipe. Returns 0 or
  * -errno. */

@@ -23,6 +23,7 @@
  * ErrorLog the last lines of what its installer printed. Reason is the same id:
  * why a node waits or, with Transient and Error (an ErrorRecordData), why an attempt failed that a
  * retry may still repair. Waits and errors of the service guard name their Service. */
+#include "core/driver/advisories.h"
 #include "core/driver/report/report.h"
 
 #include "core/util/json_write.h"
@@ -67,7 +68,7 @@ static void say_cause(struct json_writer *json, const char *name, const struct c
     if (*cause != '\0') {
         json_put_string(json, name, cause);
     }
-    if (update != 0 && *log != '\0') {
+    if (*log != '\0') {
         say_log(json, log);
     }
 }
@@ -96,7 +97,10 @@ static void say_error(struct json_writer *json, const char *name, const struct c
     json_put_string(json, "Message",
                     cau_sentence_node(names, node, why, record->service, sentence));
     append_service(json, names, record);
-    say_cause(json, "Detail", names, node, 0);
+    const char *detail = cau_error_detail(names, node, why);
+    if (*detail != '\0') {
+        json_put_string(json, "Detail", detail);
+    }
     json_end(json);
 }
 
@@ -145,15 +149,21 @@ static void append_version(struct json_writer *json, const char *key, const char
 }
 
 static void append_package(struct json_writer *json, const struct cau_package_change *change,
-                           bool offered)
+                           enum cau_record_type type)
 {
+    /* A resumed run writes its records again, so earlier ones must not show what staging found. */
+    bool is_staged = type == CAU_REC_UPDATE_INSTALL_RESULT && change->staged_advisories != NULL;
+    const char *advisories = is_staged ? change->staged_advisories : change->advisories;
     json_put_string(json, "PackageName", change->name);
     append_version(json, "PreviousVersion", change->previous);
     append_version(json, "Version", change->version);
-    if (change->security) {
+    if (change->security || (advisories != NULL && *advisories != '\0')) {
         json_put_bool(json, "Security", true);
     }
-    if (!offered) {
+    if (advisories != NULL && type != CAU_REC_UPDATE_STAGING_RESULT) {
+        cau_advisories_put(json, advisories);
+    }
+    if (type != CAU_REC_UPDATE_INFO) {
         return;
     }
     json_put_bool(json, "RebootExpected", change->restart);
@@ -187,7 +197,7 @@ static void say_update(struct json_writer *json, const struct cau_record *record
     json_put_string(json, "UpdateDescription", change.description);
     json_put_string(json, "Plugin", cau_name_plugin(names, record->plugin));
     if (change.name != NULL) {
-        append_package(json, &change, record->type == CAU_REC_UPDATE_INFO);
+        append_package(json, &change, (enum cau_record_type)record->type);
     }
     if (record->type == CAU_REC_UPDATE_WITHHELD) {
         json_put_string(json, "Reason", cau_word(&cau_words_withheld, record->withheld));

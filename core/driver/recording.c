@@ -68,6 +68,7 @@ static const struct parts of_action[CAU_ACT_KINDS] = {
     [CAU_ACT_SAVE_REPORT] = OPERATION,
     [CAU_ACT_RAISE_LEVEL] = OPERATION,
     [CAU_ACT_GATE] = OPERATION,
+    [CAU_ACT_BAN] = OPERATION,
 };
 
 _Static_assert(sizeof(struct cau_event) / WORD <= KIND_AT &&

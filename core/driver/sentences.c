@@ -132,6 +132,24 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
     return cau_sentence_reason(why);
 }
 
+const char *cau_error_detail(const struct cau_names *names, uint32_t node, uint8_t why)
+{
+    const char *detail = "", *log;
+    /* A node's latest failure cannot explain what somebody else has done. */
+    if (names->failure == NULL || node == CAU_NO_NODE || why == CAU_WHY_STANDBY_ENDED) {
+        return "";
+    }
+    bool is_unreachable = why == CAU_WHY_NODE_UNREACHABLE || why == CAU_WHY_UNREACHABLE_AT_START ||
+                          why == CAU_WHY_UNREACHABLE_AFTER_RESTART;
+    if (is_unreachable || why == CAU_WHY_NODE_LOST) {
+        names->failure(names, node, CAU_FAILURE_CONNECTION, &detail, &log);
+    }
+    if (*detail == '\0' && !is_unreachable) {
+        names->failure(names, node, 0, &detail, &log);
+    }
+    return detail;
+}
+
 const char *cau_sentence_canceled(const char *status, const char *reason)
 {
     bool verdict = streq(reason, cau_word_reason(CAU_WHY_SERVICE_FAILED)) ||

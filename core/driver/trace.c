@@ -314,8 +314,10 @@ static void say_arguments(struct cau_text *text, const struct cau_names *names,
         break;
     case CAU_ACT_RESUME:
         say_word(text, " failback=", cau_word(&cau_words_failback, action->mode));
-        say_flag(text, action->hold == CAU_HOLD_SET, "hold");
-        say_flag(text, action->hold == CAU_HOLD_RELEASE, "release");
+        break;
+    case CAU_ACT_BAN:
+        append_service(text, names, (uint32_t)action->target);
+        say_word(text, " ban=", cau_word(&cau_words_ban, action->mode));
         break;
     case CAU_ACT_RESTART:
         cau_text_say(text, " boot=0x");
@@ -341,6 +343,7 @@ static void say_arguments(struct cau_text *text, const struct cau_names *names,
 static bool is_on_node(const struct cau_action *action)
 {
     return action->kind == CAU_ACT_CANCEL || action->kind == CAU_ACT_GATE ||
+           action->kind == CAU_ACT_BAN ||
            (action->kind >= CAU_ACT_SCAN && action->kind <= CAU_ACT_RESUME);
 }
 

@@ -68,8 +68,15 @@ static const char *const list_action[] = {
     [CAU_ACT_SAVE_REPORT] = "SaveReport",
     [CAU_ACT_RAISE_LEVEL] = "RaiseLevel",
     [CAU_ACT_GATE] = "Gate",
+    [CAU_ACT_BAN] = "Ban",
 };
 WORDS(action, "action", CAU_ACT_KINDS);
+
+static const char *const list_ban[] = {[CAU_BAN_NONE] = "None",
+                                       [CAU_BAN_PROMOTION] = "Promotion",
+                                       [CAU_BAN_INSTANCE] = "Instance",
+                                       [CAU_BAN_WAIVED] = "Waived"};
+WORDS(ban, "ban", CAU_BAN_WAIVED + 1);
 
 static const char *const list_event[] = {
     [CAU_EV_START] = "Start",   [CAU_EV_TICK] = "Tick",         [CAU_EV_VIEW] = "View",

@@ -12,9 +12,15 @@ struct cau_package_change {
     const char *name, *description;
     const char *previous, *version; /* "" = not installed; NULL = unknown */
     const char *undo_obstacle;      /* "" = it can be undone; NULL = unknown */
+    const char *advisories;         /* see advisories.h; NULL = unknown */
+    const char *staged_advisories;  /* the same, if only the download has revealed them */
     uint64_t size;
     bool security, restart;
 };
+
+/* In place of an update's id in cau_names.failure: why a member of the cluster cannot be reached.
+ */
+#define CAU_FAILURE_CONNECTION UINT64_C(1)
 
 /* Names of this run's things, lent by whoever loaded the scenario or read the cluster. */
 struct cau_names {
@@ -41,6 +47,9 @@ struct cau_names {
     uint8_t pause; /* enum cau_pause: what a drain does with them */
 };
 
+/* Returns what the backend knows about this error of a node, in one line, or "". */
+const char *cau_error_detail(const struct cau_names *names, uint32_t node, uint8_t why);
+
 /* The words of one enumeration; list[value] is set for each value below count. */
 struct cau_words {
     const char *what; /* "node state": for sentences about an unknown word */
@@ -61,6 +70,7 @@ extern const struct cau_words cau_words_withheld;   /* enum cau_withheld: "Suspe
 extern const struct cau_words cau_words_condition;  /* by number of the bit: "Down" .. */
 extern const struct cau_words cau_words_note;       /* by number of the bit: "WarnAfter" .. */
 extern const struct cau_words cau_words_pause;      /* enum cau_pause: "ForcePauseNoDrain" .. */
+extern const struct cau_words cau_words_ban;        /* enum cau_ban */
 extern const struct cau_words cau_words_failback;   /* enum cau_failback: "Immediate" .. */
 extern const struct cau_words cau_words_stop_stack; /* enum cau_stop_stack: "Always" .. */
 extern const struct cau_words cau_words_restart;    /* enum cau_restart: "SoftReboot" .. */

@@ -9,19 +9,8 @@ enum cau_reason cau_guard_cluster(const struct cau_core *core)
     if (!cau_lock_held(core)) {
         return CAU_WHY_LOCK_NOT_HELD;
     }
-    if (!core->whole_seen || core->observer_count == 0) {
-        return CAU_WHY_NO_VIEW;
-    }
-    if (!core->settled) {
-        return CAU_WHY_UNSETTLED;
-    }
-    if (!core->quorate) {
-        return CAU_WHY_NOT_QUORATE;
-    }
-    if (core->cluster_maintenance) {
-        return CAU_WHY_CLUSTER_MAINTENANCE;
-    }
-    return CAU_WHY_NONE;
+    enum cau_reason why = cau_view_obstacle(core);
+    return why == CAU_WHY_NONE && core->cluster_maintenance ? CAU_WHY_CLUSTER_MAINTENANCE : why;
 }
 
 enum cau_reason cau_guard_fault(const struct cau_node *node)
@@ -104,18 +93,31 @@ static uint32_t count_members_after_turns(const struct cau_core *core)
     return count;
 }
 
-/* With last_man_standing, quorum needs more votes again once the nodes that are away are back. If
- * too many were in their turn by then, none of them could restart. The option also counts members,
- * so a node without a vote raises the quorum too [SPEC 5.2]. */
+/* Quorum may need more votes once the nodes that are away are back. If too many were in their turn
+ * by then, none of them could restart. last_man_standing then raises the expected votes again. It
+ * also counts members, so a node without a vote raises the quorum too [SPEC 5.2]. */
 static bool survives_their_return(const struct cau_core *core, struct cau_quorum_going going)
 {
-    if (!core->votes.last_man_standing || core->turn_count == 0 || going.lost + going.away == 0) {
+    if (core->turn_count == 0 || going.lost + going.away == 0) {
         return true;
     }
     uint32_t votes = core->tally.member_votes + going.away;
-    uint32_t members = count_members_after_turns(core);
-    uint32_t needed = (votes > members ? votes : members) / 2 + 1;
-    return going.leaves + going.lost + going.away + needed <= votes;
+    if (core->votes.last_man_standing) {
+        uint32_t members = count_members_after_turns(core);
+        uint32_t needed = (votes > members ? votes : members) / 2 + 1;
+        return going.leaves + going.lost + going.away + needed <= votes;
+    }
+    if (going.away == 0) {
+        return true;
+    }
+    struct cau_quorum_facts facts;
+    cau_guard_facts(core, &facts);
+    facts.members = count_members_after_turns(core);
+    facts.total = votes + facts.witness_votes;
+    facts.weights += going.away;
+    going.lost += going.away;
+    going.away = 0;
+    return cau_quorum_survives(&facts, &going);
 }
 
 static bool quorum_survives(const struct cau_core *core, const struct cau_node *candidate,
@@ -400,11 +402,14 @@ enum cau_reason cau_guard_restart(const struct cau_core *core, const struct cau_
     if (why == CAU_WHY_NONE && node->facts.busy && core->view_at > node->since) {
         why = CAU_WHY_NODE_BUSY;
     }
-    if (why == CAU_WHY_NONE && !node->stored.begun && doubt_bars(core, node)) {
+    if (why == CAU_WHY_NONE && !cau_was_worked_on(node) && doubt_bars(core, node)) {
         why = CAU_WHY_NODE_IN_DOUBT; /* no drain or installation has checked that */
     }
     if (why == CAU_WHY_NONE && cau_feature_set_bars_restart(core, node)) {
         why = CAU_WHY_FEATURE_SET_DOOR;
+    }
+    if (why == CAU_WHY_NONE && node->facts.inhibited) {
+        why = CAU_WHY_INHIBITED; /* [SPEC 2.16] */
     }
     if (why == CAU_WHY_NONE && margin_bars_leaving(core, node)) {
         why = CAU_WHY_SPARE_VOTES;
@@ -412,8 +417,13 @@ enum cau_reason cau_guard_restart(const struct cau_core *core, const struct cau_
     return why;
 }
 
-/* Is every vote there that can come by itself? A node that its feature set keeps out cannot
- * [SPEC 5.8]. */
+/* Its feature set keeps the node out, or its time to return is over [SPEC 5.8, 5.11]. */
+static bool is_gone_for_good(const struct cau_core *core, const struct cau_node *node)
+{
+    return cau_feature_set_lost(core, node) || cau_node_is_given_up(core, node);
+}
+
+/* Is every vote there that is still expected? */
 static bool all_votes_there(const struct cau_core *core)
 {
     struct cau_quorum_facts facts;
@@ -421,7 +431,7 @@ static bool all_votes_there(const struct cau_core *core)
     uint32_t there = cau_quorum_there(&facts);
     for (uint32_t i = 0; i < core->plan.node_count && there < core->plan.votes_configured; i++) {
         const struct cau_node *node = cau_node_at(core, i);
-        there += cau_feature_set_lost(core, node) ? node->facts.votes : 0u;
+        there += is_gone_for_good(core, node) ? node->facts.votes : 0u;
     }
     return there >= core->plan.votes_configured && core->unclean_count == 0;
 }
@@ -441,7 +451,7 @@ bool cau_guard_is_permanent(const struct cau_core *core, const struct cau_node *
     }
     for (uint32_t i = 0; i < core->active_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
-        if (other != node && !cau_feature_set_lost(core, other)) {
+        if (other != node && !is_gone_for_good(core, other)) {
             return false;
         }
     }

@@ -64,7 +64,7 @@ enum cau_retry_phase cau_retry_next_phase(const struct cau_core *core, const str
         return CAU_RETRY_ACTIVE;
     }
     /* The suspects that are due may all need another update. */
-    bool is_empty = (node->local.allowed & CAU_ALLOW_NO_OTHERS) && !node->stored.begun &&
+    bool is_empty = (node->local.allowed & CAU_ALLOW_NO_OTHERS) && !cau_was_worked_on(node) &&
                     !cau_has_row(core, node, CAU_ROW_OFFERED_SUSPECT);
     return is_empty ? CAU_RETRY_OVER : phase;
 }
@@ -81,7 +81,7 @@ bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *nod
     bool has_fix = node->local.fix_offered ||
                    (node->local.can_complete && node->facts.suspects != CAU_SUSPECTS_UNDOING);
     /* If the cause may lie outside the installed suspects, any update may be its fix. */
-    return node->local.on_trial && cau_marks_enforced(core) && !node->stored.begun &&
+    return node->local.on_trial && cau_marks_enforced(core) && !cau_was_worked_on(node) &&
            cau_has_suspect_installed(node) && cau_mark_names_cause(cau_mark_of(node).why) &&
            !node->facts.mark_doubtful && !node->facts.fix_installed && !has_fix &&
            cau_trial_evidence(core, node) == CAU_EVIDENCE_FAILED;
@@ -99,7 +99,8 @@ static uint32_t checks_applied(const struct cau_core *core, const struct cau_nod
 bool cau_trial_awaits_service(const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
-    bool has_fix = facts->fix_installed || (facts->mark_doubtful && node->stored.begun);
+    bool has_fix =
+        facts->fix_installed || (facts->mark_doubtful && cau_had_work(node, CAU_WORK_INSTALL));
     bool may_work = has_fix || facts->mark_by_monitor;
     return may_work && !(facts->mark_checks & CAU_CHECK_AFTER_UNDO) &&
            facts->evidence == CAU_EVIDENCE_UNTRIED && facts->evidence_service != 0;
@@ -155,7 +156,7 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
         return (enum cau_mark_evidence)facts->evidence;
     }
     /* A failure may be seconds away while services start. */
-    if (!core->idle || !core->quorate || !core->settled) {
+    if (!core->idle || cau_view_obstacle(core) != CAU_WHY_NONE) {
         return CAU_EVIDENCE_PENDING;
     }
     bool tried = facts->evidence == CAU_EVIDENCE_GOOD || cau_trial_awaits_service(node);
@@ -175,7 +176,8 @@ enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_
         return CAU_WHY_NONE;
     }
     if (evidence == CAU_EVIDENCE_PENDING) {
-        bool waited = node->state == CAU_NODE_POST_GATE && !cau_stopping(core);
+        bool waited = node->state == CAU_NODE_POST_GATE && !cau_stopping(core) &&
+                      cau_recovery_obstacle(core, node) == CAU_WHY_NONE;
         return waited ? CAU_WHY_STILL_BROKEN : CAU_WHY_REPAIR_UNPROVEN;
     }
     return cau_trial_needs_evidence(node) ? CAU_WHY_REPAIR_UNPROVEN : CAU_WHY_NONE;
@@ -236,7 +238,7 @@ bool cau_trial_explains_shortage(const struct cau_core *core, const struct cau_n
     }
     for (uint32_t i = 0; i < core->trial_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
-        if (other->state == CAU_NODE_WAITING && !other->stored.begun &&
+        if (other->state == CAU_NODE_WAITING && !cau_was_worked_on(other) &&
             cau_trial_failing_service(core, other) == facts->service_short) {
             return true;
         }

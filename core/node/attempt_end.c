@@ -55,7 +55,7 @@ void cau_node_abandon(struct cau_core *core, struct cau_node *node, struct cau_a
     if (node->state == CAU_NODE_INSTALLING && core->stop_why == CAU_WHY_LOCK_LOST) {
         node->epoch.op = 0; /* not ours to cancel any more */
     }
-    cau_node_finish(core, node, node->stored.begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED,
+    cau_node_finish(core, node, cau_was_worked_on(node) ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED,
                     (enum cau_reason)core->stop_why, ret);
 }
 
@@ -80,7 +80,8 @@ static bool enter_post_gate(struct cau_core *core, struct cau_node *node, struct
 {
     bool tried = node->local.on_trial && !core->plan.policy.retry_suspects;
     bool failed = node->error != CAU_WHY_NONE;
-    if (!(node->stored.begun || tried) || cau_stopping(core) || node->state == CAU_NODE_POST_GATE) {
+    if (!(cau_was_worked_on(node) || tried) || cau_stopping(core) ||
+        node->state == CAU_NODE_POST_GATE) {
         return false;
     }
     /* What a failed attempt did install goes on to other nodes, so it needs the gates too. */
@@ -89,7 +90,7 @@ static bool enter_post_gate(struct cau_core *core, struct cau_node *node, struct
                     !cau_node_lost(core, node) && node->epoch.in_turn)) {
         return false;
     }
-    node->attempt.watched = !failed && node->stored.begun && cau_canary_is_last(core, node);
+    node->attempt.watched = !failed && cau_was_worked_on(node) && cau_canary_is_last(core, node);
     bool in_doubt = cau_services_in_doubt(node); /* it waits there [SPEC 11.1] */
     if (!node->attempt.watched && !core->plan.policy.gates && !tried && !in_doubt) {
         return false;
@@ -192,7 +193,7 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
     if (may_retry(core, node)) {
         node->epoch.scanned = false;
         /* Otherwise a successor would go on with the old attempt, whose gates were open. */
-        core->lock.tell |= node->stored.begun || node->epoch.in_turn;
+        core->lock.tell |= cau_was_worked_on(node) || node->epoch.in_turn;
         cau_node_requeue(core, node, node->error, ret);
         cau_emit_set_retry(ret, cau_node_will_retry(core, node));
         return;
@@ -227,8 +228,8 @@ static bool owes_restart(const struct cau_core *core, const struct cau_node *nod
     bool needed = core->plan.policy.pause != CAU_PAUSE_DRAIN_AND_REBOOT ||
                   (node->stored.restart_for & CAU_FOR_THIS_RUN) || node->facts.restart_needed;
     /* If an installation went unheard, only the node itself knows. */
-    bool seen =
-        node->stored.begun && node->status != CAU_STATUS_SUCCEEDED && node->facts.restart_needed;
+    bool seen = cau_was_worked_on(node) && node->status != CAU_STATUS_SUCCEEDED &&
+                node->facts.restart_needed;
     return !off && needed && (cau_restart_wanted(node) || seen);
 }
 
@@ -253,7 +254,7 @@ static struct cau_record *emit_result(struct cau_core *core, struct cau_node *no
     record->details_missing = node->local.details_missing;
     record->boot = node->boot;
     record->soft = node->soft;
-    record->canary = node->local.was_canary;
+    record->canary = node->stored.canary;
     record->restarted = node->stored.reboot == CAU_REBOOT_PROVED;
     cau_count_rows(core, node, &record->succeeded, &record->failed, &retryable);
     core->some_success |= record->succeeded > 0;
@@ -271,7 +272,7 @@ static uint32_t count_earlier_failures(const struct cau_core *core)
     for (uint32_t i = 0; core->plan.policy.rollback && i < core->plan.node_count; i++) {
         const struct cau_node *node = cau_node_at(core, i);
         count += cau_result_counts_as_failed(node) &&
-                 (node->why == CAU_WHY_OFFLINE_AT_START || node->why == CAU_WHY_STILL_BROKEN ||
+                 (cau_why_is_absence_at_start(node->why) || node->why == CAU_WHY_STILL_BROKEN ||
                   node->why == CAU_WHY_ROLLBACK_REFUSED);
     }
     return count;
@@ -342,11 +343,11 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
     cau_trial_conclude(core, node);
     core->succeeded_count += status == CAU_STATUS_SUCCEEDED;
     core->windows_lost =
-        status == CAU_STATUS_SUCCEEDED && node->stored.begun ? 0 : core->windows_lost;
+        status == CAU_STATUS_SUCCEEDED && cau_was_worked_on(node) ? 0 : core->windows_lost;
     core->some_success |= why == CAU_WHY_WHAT_IF; /* as far as can be foreseen */
     core->spoiled_count += status != CAU_STATUS_SUCCEEDED && !excluded && why != CAU_WHY_WHAT_IF;
-    node->local.was_canary = cau_canary_is(core, node);
-    if (node->local.was_canary && (cau_result_counts_as_failed(node) || missed_kernel(node))) {
+    cau_canary_enlist(core, node);
+    if (cau_canary_is(core, node) && (cau_result_counts_as_failed(node) || missed_kernel(node))) {
         cau_node_date_trouble(core, node);
         cau_run_stop(core, CAU_WHY_CANARY_FAILED);
     }
@@ -404,7 +405,7 @@ void cau_node_emit_deferred(struct cau_core *core, struct cau_node *node, struct
 /* A marked node may never have had its soak, or may have crashed in it [SPEC 10.3]. */
 static bool soak_is_due(const struct cau_core *core, const struct cau_node *node)
 {
-    bool returned = node->stored.begun && node->state == CAU_NODE_RESUMING;
+    bool returned = cau_was_worked_on(node) && node->state == CAU_NODE_RESUMING;
     bool missed =
         node->local.on_trial && cau_marks_enforced(core) && node->state < CAU_NODE_SOAKING;
     return core->plan.policy.soak_ms > 0 && node->error == CAU_WHY_NONE && node->stored.pre_done &&
@@ -417,8 +418,8 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
     const struct cau_policy *policy = &core->plan.policy;
     /* Until the attempt has ended, a successor goes on from the resume. */
     node->intent =
-        cau_is_suspended(node) || node->stored.begun ? CAU_INTENT_RESUME : CAU_INTENT_NONE;
-    bool worked_on = node->stored.begun && !cau_node_was_postponed(node);
+        cau_is_suspended(node) || cau_was_worked_on(node) ? CAU_INTENT_RESUME : CAU_INTENT_NONE;
+    bool worked_on = cau_was_worked_on(node) && !cau_node_was_postponed(node);
     if ((cau_is_suspended(node) || worked_on) && cau_node_is_down(core, node)) {
         if (node->error == CAU_WHY_NONE && !node->stored.stopped) {
             cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
@@ -429,8 +430,8 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
         return;
     }
     /* A predecessor that installed something may have stored neither drain nor return. */
-    bool unstored =
-        node->local.details_missing && node->stored.begun && node->facts.standby == CAU_STANDBY_NO;
+    bool unstored = node->local.details_missing && cau_was_worked_on(node) &&
+                    node->facts.standby == CAU_STANDBY_NO;
     /* A retry that found nothing to do still has its services judged, and its soak [SPEC 3.1]. */
     bool was_out = (node->suspended_ms > 0 || unstored) && node->error == CAU_WHY_NONE &&
                    !node->stored.stopped;

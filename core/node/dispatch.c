@@ -33,7 +33,7 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
                     core->plan.policy.pause == CAU_PAUSE_DRAIN_AND_REBOOT;
     node->stored.restart_need = restarts ? CAU_NEED_DUE : CAU_NEED_NONE;
     node->boot_before = node->facts.boot_id;
-    if (!node->stored.begun && node->facts.restart_needed) {
+    if (!cau_was_worked_on(node) && node->facts.restart_needed) {
         node->stored.restart_for |= CAU_FOR_EARLIER_RUN;
     }
     if (node->facts.standby == CAU_STANDBY_OURS) {
@@ -44,7 +44,7 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     }
     /* This intent makes a successor prove the drain too. */
     node->intent = cau_is_suspended(node) ? CAU_INTENT_SUSPEND : CAU_INTENT_NONE;
-    node->attempt.begun_before = node->stored.begun;
+    node->attempt.drained_before = cau_had_work(node, CAU_WORK_DRAIN);
 }
 
 /* Its turn has come: the guard said yes. */
@@ -81,7 +81,9 @@ static void prepare(struct cau_core *core, struct cau_node *node, struct cau_act
     if (cau_plan_node_at(core, cau_index(core, node))->excluded) {
         cau_node_finish(core, node, CAU_STATUS_CANCELED, CAU_WHY_EXCLUDED, ret);
     } else if (!node->facts.member || !node->facts.reachable) {
-        cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_OFFLINE_AT_START, ret);
+        bool is_member = cau_guard_fault(node) == CAU_WHY_NODE_UNREACHABLE;
+        cau_node_finish(core, node, CAU_STATUS_FAILED,
+                        is_member ? CAU_WHY_UNREACHABLE_AT_START : CAU_WHY_OFFLINE_AT_START, ret);
     } else {
         /* A successor repeats the scan or download that had this error [SPEC 4.7]. */
         if (node->attempts == 0 || cau_node_was_postponed(node)) {

@@ -2,6 +2,17 @@
  * 5.11]. */
 #include "core/node/node.h"
 
+/* Returns what a node lacks that is not back from its restart, by a current view. */
+static enum cau_reason late_return_reason(const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    if (cau_guard_fault(node) == CAU_WHY_NODE_UNREACHABLE) {
+        return CAU_WHY_UNREACHABLE_AFTER_RESTART;
+    }
+    bool booted = facts->reachable && facts->boot_id != 0 && facts->boot_id != node->boot_before;
+    return booted && !facts->member ? CAU_WHY_NOT_REJOINED : CAU_WHY_REBOOT_TIMEOUT;
+}
+
 /* The time for it is over. A node that is up, and on the boot that was to end, is healthy: it goes
  * back into service and still owes the restart. One that is not back is lost until it is, and more
  * of these than the limit are no accident [SPEC 5.10]. */
@@ -22,14 +33,13 @@ void cau_down_overdue(struct cau_core *core, struct cau_node *node, struct cau_a
     if (!up) {
         core->lost_count++;
         node->stored.reboot = CAU_REBOOT_LOST;
+        node->stored.no_retry |= blind || !cau_is_there(node); /* a retry would wait once more */
         if (core->lost_count > core->plan.policy.max_lost_nodes) {
             cau_run_stop(core, CAU_WHY_MAX_LOST_NODES_EXCEEDED);
         }
     }
-    const struct cau_node_facts *facts = &node->facts;
-    bool booted = facts->reachable && facts->boot_id != 0 && facts->boot_id != node->boot_before;
-    bool outside = !blind && booted && !facts->member;
-    cau_node_fail_attempt(core, node, outside ? CAU_WHY_NOT_REJOINED : CAU_WHY_REBOOT_TIMEOUT, ret);
+    cau_node_fail_attempt(core, node, blind ? CAU_WHY_REBOOT_TIMEOUT : late_return_reason(node),
+                          ret);
 }
 
 void cau_down_seen(struct cau_core *core, struct cau_node *node)
@@ -44,7 +54,7 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
     }
     const struct cau_node_facts *facts = &node->facts;
     bool booted = facts->boot_id != 0 && facts->boot_id != node->boot_before;
-    node->local.booted |= booted && (node->stored.begun || node->intent == CAU_INTENT_INSTALL);
+    node->local.booted |= booted && (cau_was_worked_on(node) || node->intent == CAU_INTENT_INSTALL);
     if (booted && !facts->restart_needed) {
         /* It has restarted, whoever caused that. */
         node->stored.restart_need = CAU_NEED_NONE;
@@ -52,7 +62,7 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
         uint8_t kept = cau_restart_ordered(node) ? CAU_FOR_EARLIER_RUN : 0;
         node->stored.restart_for &= kept;
         /* Further updates may be offered now. */
-        node->epoch.scanned &= node->epoch.in_turn || !node->stored.begun;
+        node->epoch.scanned &= node->epoch.in_turn || !cau_was_worked_on(node);
     }
     if (cau_is_there(node) && facts->boot_id == node->boot_before && !node->stored.crashed) {
         node->stored.loss_shared = false; /* it was only cut off */

@@ -18,7 +18,7 @@ void cau_drain_await_storage(struct cau_core *core, struct cau_node *node, struc
     cau_storage_set_obstacle(core, node, CAU_OBSTACLE_REPAIR);
     if (!awaits_repair(core, node)) {
         cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
-    } else if (!cau_postpone_if_late(core, node, ret)) {
+    } else if (!cau_postpone_if_barred(core, node, ret)) {
         cau_msec left = cau_storage_time_left(core, node, CAU_OBSTACLE_REPAIR);
         node->step.limit =
             cau_msec_min(cau_msec_add(core->now, left), cau_window_deadline(core, node));
@@ -58,7 +58,7 @@ static void suspend_again(struct cau_core *core, struct cau_node *node, enum cau
 static void suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     node->step.limit = cau_service_settles_at(core, node);
-    if (cau_node_yields(core, node) || cau_postpone_if_late(core, node, ret)) {
+    if (cau_node_yields(core, node) || cau_postpone_if_barred(core, node, ret)) {
         return;
     }
     if (node->step.barrier == CAU_BARRIER_SHUT && return_to_storage_wait(core, node, ret)) {
@@ -79,16 +79,17 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
                                          core->plan.policy.drain_limit_ms);
     action->mode = core->plan.policy.pause;
     action->others_out = cau_service_must_spare(core, node);
+    action->bans_copies = cau_bans_enabled(core);
     cau_trial_direct_drain(core, action);
     node->step.refused_alone = false;
     cau_op_sent(core, node, action->id);
     node->idle_since = CAU_NEVER;
     node->step.others_were_out = cau_service_others_out(core, node);
     if (!cau_is_suspended(node)) {
-        node->attempt.begun_before = node->stored.begun;
+        node->attempt.drained_before = cau_had_work(node, CAU_WORK_DRAIN);
         cau_node_mark_suspended(core, node);
     }
-    node->stored.begun = true;
+    cau_node_record_work(core, node, CAU_WORK_DRAIN);
 }
 
 static bool is_drained(const struct cau_core *core, const struct cau_node *node)
@@ -209,9 +210,7 @@ void cau_drain_advance(struct cau_core *core, struct cau_node *node, struct cau_
 static void undo_suspend_mark(struct cau_node *node)
 {
     if (node->suspended_at == node->barrier_at) {
-        node->stored.out = CAU_OUT_NO;
-        node->suspended_at = CAU_NEVER;
-        node->stored.begun = node->attempt.begun_before;
+        cau_node_forget_suspend(node);
     }
 }
 

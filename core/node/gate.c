@@ -15,7 +15,7 @@ static void stop_run(struct cau_core *core, struct cau_node *node, enum cau_reas
     if (node->error != CAU_WHY_NONE) { /* its result keeps the earlier error */
         cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
     }
-    if (node->stored.begun || after) {
+    if (cau_was_worked_on(node) || after) {
         cau_node_give_up(core, node, why, ret);
     } else {
         cau_node_finish(core, node, CAU_STATUS_CANCELED, why, ret);

@@ -4,10 +4,12 @@
  * next migration would probably end the same way, so the run causes no further move. */
 #include "core/node/node.h"
 
-/* Until the run has begun a node, its facts may come from the note of an abandoned run. */
+/* Until a new run has drained a node, its facts may come from the note of an abandoned run. A run
+ * that is continued may have left a note without a record of that drain. */
 static bool shows_failure(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->facts.migration_failed != 0 && node->stored.begun && cau_lock_held(core) &&
+    bool has_own_note = cau_was_worked_on(node) || core->recovered;
+    return node->facts.migration_failed != 0 && has_own_note && cau_lock_held(core) &&
            core->state >= CAU_RUN_RECOVERING && core->state < CAU_RUN_REPORTING &&
            core->state != CAU_RUN_RESTING;
 }

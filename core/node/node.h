@@ -64,8 +64,9 @@ void cau_node_fail_attempt(struct cau_core *core, struct cau_node *node, enum ca
                            struct cau_actions *ret);
 
 /* ---- postpone.c ---- */
-/* Ends the attempt of an untouched node after cau_window_deadline(). Returns whether it did. */
-bool cau_postpone_if_late(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* Ends the attempt of an untouched node after cau_window_deadline(), or if it has to wait for the
+ * canaries. Every drain, installation and restart asks this first. Returns whether it did. */
+bool cau_postpone_if_barred(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_postpone_not_now(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                           enum cau_reason too_long, struct cau_actions *ret);
 /* Defers the gates of a node that is back, if it may. Returns whether it did. */

@@ -1,5 +1,5 @@
-/* Ends a turn without using an attempt: the window has closed, or a gate or script reports "not
- * now" [SPEC 2.9, 2.10, 2.13]. */
+/* Ends a turn without using an attempt: the window has closed, the canaries go first, or a gate or
+ * script reports "not now" [SPEC 2.9, 2.10, 2.12, 2.13]. */
 #include "core/node/node.h"
 
 cau_msec cau_postpone_closed_since(const struct cau_core *core, const struct cau_node *node)
@@ -44,23 +44,35 @@ static void carry_wait(const struct cau_core *core, struct cau_node *node)
     }
 }
 
-bool cau_postpone_if_late(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+/* Returns the limit of admission that no longer lets the node begin, or CAU_WHY_NONE. */
+static enum cau_reason find_limit(const struct cau_core *core, const struct cau_node *node)
 {
-    if (core->now < cau_window_deadline(core, node)) {
+    if (core->now >= cau_window_deadline(core, node)) {
+        return core->now < cau_begin_until(core) ? CAU_WHY_WINDOW_CLOSED : CAU_WHY_BEGIN_UNTIL;
+    }
+    return cau_canary_blocks(core, node) ? CAU_WHY_CANARY : CAU_WHY_NONE;
+}
+
+bool cau_postpone_if_barred(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    enum cau_reason why = find_limit(core, node);
+    if (why == CAU_WHY_NONE) {
         return false;
     }
-    if (!fail_if_refused_again(core, node, ret)) {
+    if (why != CAU_WHY_CANARY) {
+        if (fail_if_refused_again(core, node, ret)) {
+            return true;
+        }
         carry_wait(core, node);
-        node->epoch.scanned &= node->error == CAU_WHY_NONE; /* what failed is tried again */
-        node->error =
-            core->now < cau_begin_until(core) ? CAU_WHY_WINDOW_CLOSED : CAU_WHY_BEGIN_UNTIL;
-        cau_node_wind_down(core, node, ret);
     }
+    node->epoch.scanned &= node->error == CAU_WHY_NONE; /* what failed is tried again */
+    node->error = (uint8_t)why;
+    cau_node_wind_down(core, node, ret);
     return true;
 }
 
-/* A gate or its pre script says "not now": others go first, and it is asked again. That is no
- * attempt, and no failure before its patience is over [SPEC 2.9]. */
+/* A gate, its pre script or an inhibitor says "not now": others go first, and it is asked again.
+ * That is no attempt, and no failure before its patience is over [SPEC 2.9]. */
 void cau_postpone_not_now(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                           enum cau_reason too_long, struct cau_actions *ret)
 {

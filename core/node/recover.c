@@ -13,7 +13,9 @@ static bool may_be_installing(const struct cau_node *node)
  * be proved first [SPEC 9.3]. */
 static void continue_work(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->boot_before = node->facts.boot_id;
+    if (node->stored.watch == CAU_WATCH_OFF) { /* else the watch judges a new boot */
+        node->boot_before = node->facts.boot_id;
+    }
     node->stored.pre_done = true;
     node->attempt.install_unknown = node->attempt.inherited = true;
     node->stored.stopped = false; /* the scan shows whether the installation was cut short */
@@ -26,16 +28,6 @@ static void continue_work(struct cau_core *core, struct cau_node *node, struct c
     }
 }
 
-/* Its failed updates may have failed in the download, so the restart would be the first change. */
-static bool only_owes_restart(const struct cau_core *core, const struct cau_node *node)
-{
-    uint32_t succeeded, failed;
-    bool retryable;
-    cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    return succeeded == 0 && !node->attempt.install_unknown &&
-           node->stored.restart_for == CAU_FOR_EARLIER_RUN;
-}
-
 /* One node that was out when its coordinator was lost: what is true now, and so what comes next. */
 void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -44,10 +36,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
     bool there = facts->member && facts->reachable;
     bool suspended = facts->standby == CAU_STANDBY_OURS;
     if (node->intent == CAU_INTENT_SUSPEND && there && !suspended) {
-        node->stored.begun =
-            cau_is_suspended(node) ? node->attempt.begun_before : node->stored.begun;
-        node->stored.out = CAU_OUT_NO; /* it never took effect */
-        node->suspended_at = CAU_NEVER;
+        cau_node_forget_suspend(node);
         node->intent = CAU_INTENT_NONE;
         node->attempts -= node->attempts > 0;
         cau_deactivate(core, node);
@@ -59,17 +48,25 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         node->intent = CAU_INTENT_RESUME;
     }
     if (suspended && !cau_is_suspended(node)) { /* it took effect after it was written down */
-        node->stored.begun = true;
+        cau_node_record_work(core, node, CAU_WORK_DRAIN);
         cau_node_mark_suspended(core, node);
     }
     /* The record is written before the act, so an intent may be all that it shows of the work. */
-    node->stored.begun |= node->intent == CAU_INTENT_INSTALL || node->intent == CAU_INTENT_RESTART;
-    node->local.installed_unseen |= node->stored.begun && node->intent != CAU_INTENT_SUSPEND;
+    bool was_changed = cau_had_work(node, CAU_WORK_INSTALL | CAU_WORK_RESTART);
+    if (node->intent == CAU_INTENT_INSTALL) {
+        cau_node_record_work(core, node, CAU_WORK_INSTALL);
+    }
+    node->local.installed_unseen |= cau_had_work(node, CAU_WORK_INSTALL);
     node->epoch.in_turn = true;
     core->turn_count++;
+    /* A restart that shows a result is verified first, and the scan after it begins the watch. */
+    if (node->intent != CAU_INTENT_SUSPEND && !(node->intent == CAU_INTENT_RESTART && there)) {
+        cau_watch_begin_if_returned(core, node);
+    }
     if (node->intent == CAU_INTENT_RESTART) {
         node->plugin = (uint8_t)core->plan.plugin_count; /* a scan finds what is left afterwards */
         node->stored.pre_done = true;
+        cau_node_record_work(core, node, CAU_WORK_RESTART);
         cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
         bool counted = cau_restart_ordered(node);
         bool unknown = there && facts->boot_id == 0;
@@ -78,8 +75,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         if (ordered != counted) {
             node->stored.reboot = ordered ? CAU_REBOOT_ORDERED : CAU_REBOOT_NONE;
         }
-        node->attempt.touched |=
-            ordered || (cau_node_was_changed(core, node) && !only_owes_restart(core, node));
+        node->attempt.touched |= ordered || was_changed;
         node->restarts += (uint32_t)ordered - (uint32_t)counted;
         if (ordered) { /* else it is given again, only for the same boot */
             node->step.limit = cau_msec_add(core->now, core->plan.policy.reboot_timeout_ms);

@@ -12,9 +12,9 @@ static void skip_restart(struct cau_core *core, struct cau_node *node, struct ca
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
     node->stored.restart_need = CAU_NEED_POSTPONED;
     node->stored.no_retry = !too_old || !retryable;
-    /* No further run would help. */
-    bool needs_repair =
-        too_old || node->why == CAU_WHY_ROLE_FIXED || node->why == CAU_WHY_SBD_DISK_LOST;
+    /* No further run would help as long as the cause remains. */
+    bool needs_repair = too_old || node->why == CAU_WHY_ROLE_FIXED ||
+                        node->why == CAU_WHY_SBD_DISK_LOST || node->why == CAU_WHY_INHIBITED;
     cau_node_error(core, node, needs_repair ? (enum cau_reason)node->why : CAU_WHY_RESTART_PENDING,
                    ret);
     cau_node_wind_down(core, node, ret);
@@ -35,10 +35,10 @@ void cau_restart_advance(struct cau_core *core, struct cau_node *node, struct ca
         if (cau_node_lost(core, node) || cau_node_resumed_by_other(node)) {
             cau_node_fail_attempt(
                 core, node,
-                cau_node_resumed_by_other(node) ? CAU_WHY_SUSPEND_FAILED : CAU_WHY_NODE_LOST, ret);
+                cau_node_resumed_by_other(node) ? CAU_WHY_STANDBY_ENDED : CAU_WHY_NODE_LOST, ret);
             return;
         }
-        if (cau_postpone_if_late(core, node, ret)) {
+        if (cau_postpone_if_barred(core, node, ret)) {
             return;
         }
         if (!cau_node_barrier(core, node, cau_guard_restart, CAU_INTENT_RESTART, ret)) {
@@ -56,7 +56,8 @@ void cau_restart_advance(struct cau_core *core, struct cau_node *node, struct ca
         node->epoch.op = action->id;
         node->boot_before = node->facts.boot_id;
         node->stored.reboot = CAU_REBOOT_ORDERED;
-        node->attempt.touched = node->stored.begun = true;
+        node->attempt.touched = true;
+        cau_node_record_work(core, node, CAU_WORK_RESTART);
         node->boot = CAU_BOOT_UNKNOWN;
         node->soft = CAU_SOFT_UNKNOWN;
         node->step.phase = CAU_PHASE_SENT;

@@ -13,10 +13,6 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
                              !node->epoch.failure_reported && cau_node_was_updated(core, node);
     bool only_clears = cau_trial_owes_cleanup(core, node);
     action->clear_failures |= only_clears;
-    /* A view that does not show the standby yet also lacks the node's note. */
-    bool may_have_replica = node->facts.service_monitored != 0 ||
-                            (cau_is_suspended(node) && node->facts.standby != CAU_STANDBY_OURS);
-    action->hold = cau_holds_enabled(core) && may_have_replica ? CAU_HOLD_SET : CAU_HOLD_KEEP;
     if (cau_migration_forbids_failback(core)) {
         action->mode = CAU_FAILBACK_NONE;
     } else if (cau_failback_is_deferred(core, node)) { /* a node that has failed gets no roles */
@@ -31,6 +27,12 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
     node->step.resume_unknown =
         (node->stored.stopped || only_clears) && node->facts.standby != CAU_STANDBY_OURS;
     cau_op_sent(core, node, action->id);
+}
+
+/* No standby ends before the node's copies have the bans that they need [SPEC 9.24]. */
+static bool awaits_ban(const struct cau_node *node)
+{
+    return node->facts.ban_due != 0 && node->facts.standby == CAU_STANDBY_OURS;
 }
 
 static bool is_back(const struct cau_core *core, const struct cau_node *node)
@@ -92,13 +94,13 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
         node->step.limit = !cau_is_there(node) ? CAU_NEVER
                            : node->facts.busy  ? busy_limit(core, node)
                                                : end;
-        if (core->now >= node->step.limit) {
+        if (core->now >= node->step.limit || (awaits_ban(node) && core->bans.refused)) {
             resume_failed(core, node, ret);
         } else if (!cau_is_there(node)) {
             cau_node_set_reason(core, node, cau_guard_fault(node), ret);
         } else if (node->facts.busy) {
             cau_node_set_reason(core, node, CAU_WHY_NODE_BUSY, ret);
-        } else if (cau_lock_held(core)) {
+        } else if (cau_lock_held(core) && !awaits_ban(node)) {
             cau_node_set_reason(core, node, CAU_WHY_NONE, ret);
             resume(core, node, ret);
         }
@@ -148,7 +150,12 @@ bool cau_resume_may_succeed(const struct cau_core *core, const struct cau_node *
                   : node->facts.busy
                       ? core->now < busy_limit(core, node)
                       : node->epoch.op != 0 || node->epoch.resume_tries <= CAU_LEFT_TRIES;
-    return cau_lock_held(core) && may_be;
+    /* No ban is written under an unsettled view, which usually lasts only for a moment. */
+    cau_msec since = cau_msec_max(node->since, core->own_start);
+    bool stays_unsettled =
+        !core->settled && core->now >= cau_msec_add(since, core->plan.policy.resume_limit_ms);
+    bool lacks_ban = awaits_ban(node) && (core->bans.refused || !core->quorate || stays_unsettled);
+    return cau_lock_held(core) && may_be && !lacks_ban;
 }
 
 /* A failed node that we suspended is resumed when it is reachable and clean and nothing is under
@@ -181,7 +188,7 @@ void cau_resume_failed_node(struct cau_core *core, struct cau_node *node, struct
         node->step.phase = CAU_PHASE_READY;
     } else if (node->step.phase == CAU_PHASE_PAUSE && core->now < node->step.limit) {
         return; /* it was refused a moment ago */
-    } else if (core->view_at >= node->barrier_at) {
+    } else if (core->view_at >= node->barrier_at && !awaits_ban(node)) {
         if (node->epoch.resume_tries < CAU_LEFT_TRIES) {
             node->epoch.resume_tries++;
             resume(core, node, ret);

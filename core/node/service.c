@@ -27,7 +27,8 @@ static bool should_defer(const struct cau_core *core, const struct cau_node *nod
     const struct cau_policy *policy = &core->plan.policy;
     bool in_the_way = core->turn_count >= policy->max_parallel_nodes || policy->canary > 0 ||
                       policy->min_spare_votes > 0 || policy->gates;
-    if (node->epoch.deferred || node->stored.begun || node->error != CAU_WHY_NONE || !in_the_way) {
+    if (node->epoch.deferred || cau_was_worked_on(node) || node->error != CAU_WHY_NONE ||
+        !in_the_way) {
         return false;
     }
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
@@ -210,15 +211,22 @@ static void check_failed_start(struct cau_core *core, struct cau_node *node,
     }
     node->epoch.failure_reported = true;
     node->service = cau_failed_service(node);
-    cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, node->service);
-    cau_mark_broken(core, node, CAU_WHY_SERVICE_FAILED, node->service, 0);
+    /* The start of a replica may wait for a primary that has just been lost [SPEC 9.24]. */
+    bool lacks_primary = node->service == node->facts.awaits_primary;
+    enum cau_reason why = lacks_primary ? CAU_WHY_NO_PRIMARY : CAU_WHY_SERVICE_FAILED;
+    cau_service_stop_run(core, why, node->service);
+    if (lacks_primary) {
+        cau_mark_broken(core, node, CAU_WHY_UNCHECKED, 0, 0);
+    } else {
+        cau_mark_broken(core, node, why, node->service, 0);
+    }
     if (cau_final(node->state)) {
-        cau_emit_status(core, ret, node, node->state, CAU_WHY_SERVICE_FAILED, true);
+        cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
         if (node->stored.watch != CAU_WATCH_OFF) {
-            cau_node_revise(core, node, CAU_WHY_SERVICE_FAILED, ret);
+            cau_node_revise(core, node, why, ret);
         }
     } else {
-        cau_node_error(core, node, CAU_WHY_SERVICE_FAILED, ret);
+        cau_node_error(core, node, why, ret);
     }
 }
 
@@ -257,7 +265,8 @@ void cau_service_watch(struct cau_core *core, struct cau_node *node, struct cau_
         check_failed_start(core, node, ret);
     }
     cau_migration_advance(core, node, ret);
-    if (node->facts.service_waiting != 0) {
+    /* The scheduler's answer is void while a ban that the node needs is missing. */
+    if (node->facts.service_waiting != 0 && node->facts.ban_due == 0) {
         return_early(core, node, ret);
     }
 }

@@ -24,7 +24,7 @@ static bool is_new_failure(const struct cau_core *core, struct cau_node *node)
     if (node->facts.monitor_failed == 0 || seen->repeated || is_old) {
         return false;
     }
-    if (!node->stored.begun) {
+    if (!cau_was_worked_on(node)) {
         seen->failed_at = cau_msec_max(seen->failed_at, at);
         /* A service that has reached its migration threshold everywhere cannot fail any more. */
         if ((node->facts.monitor_repeated && at >= core->start - CAU_OBSERVATION_MS) ||

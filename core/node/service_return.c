@@ -137,9 +137,11 @@ static bool await_maintenance(struct cau_core *core, struct cau_node *node, enum
  * the obstacle, or CAU_WHY_NONE. */
 static enum cau_reason update_clock(const struct cau_core *core, struct cau_node *node)
 {
-    bool misses = node->facts.service_short != 0 || node->facts.replica_short != 0;
+    /* An unsettled view may hide what is missing: a successor may have cleared the node's notes. */
+    bool may_miss =
+        node->facts.service_short != 0 || node->facts.replica_short != 0 || !core->settled;
     enum cau_reason obstacle =
-        misses && is_judged(core, node) ? cau_recovery_obstacle(core, node) : CAU_WHY_NONE;
+        may_miss && is_judged(core, node) ? cau_recovery_obstacle(core, node) : CAU_WHY_NONE;
     if (obstacle != CAU_WHY_NONE) {
         node->step.unmanaged_since = cau_msec_min(node->step.unmanaged_since, core->now);
     } else if (node->step.unmanaged_since != CAU_NEVER) {
@@ -155,7 +157,9 @@ static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau
 {
     uint32_t service = obstacle == CAU_WHY_NO_PRIMARY ? node->facts.awaits_primary : 0;
     node->idle_since = CAU_NEVER;
-    if (!overdue) {
+    bool is_final = cau_reason_has(obstacle, CAU_REASON_STOPS_RUN); /* it needs a person */
+    service = is_final ? node->facts.banned_copy : service;
+    if (!overdue && !is_final) {
         cau_service_wait(core, node, obstacle, service, ret);
         return false;
     }
@@ -204,7 +208,7 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
         node->step.limit = overdue ? CAU_NEVER : node->step.limit;
         return gives_up;
     }
-    bool idle = core->idle && core->quorate && core->settled;
+    bool idle = core->idle && cau_view_obstacle(core) == CAU_WHY_NONE;
     if (!is_judged(core, node)) {
         return idle || overdue;
     }
@@ -233,13 +237,12 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     if (lacks != CAU_WHY_NONE && (missing == 0 || lacks != CAU_WHY_NODE_UNVERIFIED)) {
         return await_capability(core, node, overdue, ret);
     }
-    /* An unsettled view proves nothing: a successor may have cleared the node's notes. */
-    if (missing == 0 && (core->settled || !overdue)) {
+    if (missing == 0) {
         return (idle || overdue) && scores_are_fresh(core, node, ret);
     }
     /* After a stop, only a replica that runs is still given time to catch up. */
     if (overdue || (idle && cau_stopping(core) && facts->service_short != 0)) {
-        bool failed = missing != 0 && missing == facts->monitor_failed;
+        bool failed = missing == facts->monitor_failed;
         fail_recovery(core, node, failed ? CAU_WHY_SERVICE_FAILED : CAU_WHY_SERVICE_NOT_RECOVERED,
                       missing, ret);
         return true;
@@ -250,18 +253,12 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     return false;
 }
 
-/* The primary is released only on evidence that the node has recovered [SPEC 9.12]. */
-static bool should_release(const struct cau_core *core, const struct cau_node *node)
-{
-    return node->facts.hold_releasable && is_judged(core, node);
-}
-
 /* The mode of the resume that follows the recovery. With LATER it leaves the roles as they are. */
 static enum cau_failback failback_mode(const struct cau_core *core, const struct cau_node *node)
 {
     enum cau_failback mode = (enum cau_failback)core->plan.policy.failback;
     bool away = node->facts.roles_away > 0;
-    /* What has deferred it may be gone by now, such as the hold of a node without a note. */
+    /* What has deferred it may be gone by now, such as the ban of a node without a note. */
     if (!node->step.failback_due && !(away && cau_failback_is_deferred(core, node))) {
         return CAU_FAILBACK_LATER;
     }
@@ -273,8 +270,8 @@ static enum cau_failback failback_mode(const struct cau_core *core, const struct
     }
     if (mode == CAU_FAILBACK_IMMEDIATE) { /* it promotes the replica, so that needs evidence */
         bool last_try = node->step.failback_tries == FAILBACK_TRIES - 1;
-        return is_judged(core, node) && !node->facts.still_behind && !last_try ? mode
-                                                                               : CAU_FAILBACK_NONE;
+        bool is_behind = node->facts.still_behind || node->facts.banned_copy != 0;
+        return is_judged(core, node) && !is_behind && !last_try ? mode : CAU_FAILBACK_NONE;
     }
     if (away && cau_node_will_retry(core, node)) {
         return CAU_FAILBACK_LATER; /* the next drain would move them away again */
@@ -282,15 +279,14 @@ static enum cau_failback failback_mode(const struct cau_core *core, const struct
     return services_failed(node) ? CAU_FAILBACK_NONE : mode;
 }
 
-/* Releases the primary and brings roles back. True when that has to be waited for. A node whose
+/* Brings roles back. True when that has to be waited for. A node whose
  * services failed gets no roles; the action then only clears the list of those that are away, as it
  * does when all are home. */
 static bool fail_back(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     enum cau_failback mode = failback_mode(core, node);
-    bool release = should_release(core, node);
-    bool moves = release || node->facts.roles_away > 0;
-    if ((mode == CAU_FAILBACK_LATER && !release) || node->step.failback_tries == FAILBACK_TRIES ||
+    bool moves = node->facts.roles_away > 0;
+    if (mode == CAU_FAILBACK_LATER || node->step.failback_tries == FAILBACK_TRIES ||
         !core->quorate) {
         return false;
     }
@@ -308,7 +304,6 @@ static bool fail_back(struct cau_core *core, struct cau_node *node, struct cau_a
     struct cau_action *action = cau_emit(core, ret, CAU_ACT_RESUME, cau_index(core, node),
                                          core->plan.policy.resume_limit_ms);
     action->mode = (uint8_t)mode;
-    action->hold = release ? CAU_HOLD_RELEASE : CAU_HOLD_KEEP;
     node->step.failback_due = false;
     node->step.failback_tries++;
     if (moves) {
@@ -327,8 +322,7 @@ static bool failback_is_over(const struct cau_core *core, struct cau_node *node)
     if (due) {
         node->step.limit = core->now + CAU_EFFECT_MS;
     }
-    bool done = node->facts.roles_away == 0 && !should_release(core, node);
-    return core->view_at >= node->barrier_at && core->idle && (done || due);
+    return core->view_at >= node->barrier_at && core->idle && (node->facts.roles_away == 0 || due);
 }
 
 void cau_return_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)

@@ -28,7 +28,7 @@ static bool is_last_unchanged(const struct cau_core *core, const struct cau_node
 {
     for (uint32_t i = core->plan.node_count; i-- > 0;) {
         const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
-        if (!other->stored.begun && !cau_final(other->state) && !cau_work_none(core, other)) {
+        if (!cau_was_worked_on(other) && !cau_final(other->state) && !cau_work_none(core, other)) {
             return false;
         }
     }

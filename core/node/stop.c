@@ -23,11 +23,12 @@ static bool stop_at_once(struct cau_core *core, struct cau_node *node, struct ca
     if (node->stored.gates_owed) { /* its attempt ends as at the gates */
         node->attempts++;
         cau_node_end_attempt(core, node, ret);
-    } else if (waits && node->stored.begun) {
+    } else if (waits && cau_was_worked_on(node)) {
         cau_node_give_up(core, node, why, ret); /* between attempts: judged by the last one */
     } else if (waits || !cau_is_suspended(node)) {
-        cau_node_finish(core, node, node->stored.begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED,
-                        why, ret);
+        cau_node_finish(core, node,
+                        cau_was_worked_on(node) ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED, why,
+                        ret);
     } else {
         return false;
     }

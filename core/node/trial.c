@@ -9,7 +9,7 @@ static cau_msec observation_ms(const struct cau_core *core, const struct cau_nod
     const struct cau_node_facts *facts = &node->facts;
     bool is_tried =
         cau_has_suspect_installed(node) ||
-        (facts->fix_installed && node->stored.begun && facts->suspects != CAU_SUSPECTS_UNDONE);
+        (facts->fix_installed && cau_was_worked_on(node) && facts->suspects != CAU_SUSPECTS_UNDONE);
     return facts->mark_by_monitor && is_tried && !facts->mark_deleted && cau_marks_enforced(core)
                ? cau_observation_ms(core)
                : 0;
@@ -55,7 +55,7 @@ bool cau_trial_waits(struct cau_core *core, struct cau_node *node, struct cau_ac
     if (!node->local.on_trial || cau_trial_evidence(core, node) != CAU_EVIDENCE_PENDING) {
         return false;
     }
-    bool worked_on = node->stored.begun || node->suspended_ms > 0;
+    bool worked_on = cau_was_worked_on(node) || node->suspended_ms > 0;
     /* After a repair, a replica needs as long to catch up as after an update. */
     bool recovers = cau_is_up(node) && node->facts.evidence == CAU_EVIDENCE_PENDING;
     cau_msec limit = worked_on || recovers ? core->plan.policy.recover_limit_ms : 0;
@@ -133,7 +133,8 @@ static void fail_trial(struct cau_core *core, struct cau_node *node)
     const struct cau_node_facts *facts = &node->facts;
     bool is_open = cau_trial_needs_evidence(node) || facts->evidence < CAU_EVIDENCE_UNTRIED;
     bool has_missed_turn = cau_reason_has(node->why, CAU_REASON_DRAIN_REFUSED) &&
-                           !node->stored.begun && cau_trial_verdict(core, node) == CAU_WHY_NONE;
+                           !cau_was_worked_on(node) &&
+                           cau_trial_verdict(core, node) == CAU_WHY_NONE;
     if (!is_open || has_missed_turn) {
         return;
     }
@@ -191,7 +192,7 @@ void cau_trial_follow_up(struct cau_core *core, struct cau_node *node)
     bool runs = node->facts.evidence == CAU_EVIDENCE_GOOD;
     node->step.inactive_since =
         runs ? cau_msec_min(node->step.inactive_since, core->now) : CAU_NEVER;
-    bool at_rest = core->idle && core->quorate && core->settled && core->observer_count > 0;
+    bool at_rest = core->idle && cau_view_obstacle(core) == CAU_WHY_NONE;
     if (!cau_has_suspect_installed(node) || (at_rest && core->now >= observation_end(core, node))) {
         settle(core, node);
     }

@@ -16,15 +16,10 @@ static bool has_booted(const struct cau_node *node)
     return node->facts.boot_id != 0 && node->facts.boot_id != node->boot_before;
 }
 
-/* From a partition without quorum, healthy nodes look dead. */
-static bool view_is_reliable(const struct cau_core *core)
-{
-    return core->observer_count > 0 && core->settled && core->quorate;
-}
-
 static bool was_fenced(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->local.fenced && cau_facts_show_down(&node->facts) && view_is_reliable(core);
+    return node->local.fenced && cau_facts_show_down(&node->facts) &&
+           cau_view_obstacle(core) == CAU_WHY_NONE;
 }
 
 static void set_watch(struct cau_core *core, struct cau_node *node, enum cau_watch watch)
@@ -45,6 +40,9 @@ static void fail_node(struct cau_core *core, struct cau_node *node, enum cau_rea
     if (cau_reason_has(node->error, CAU_REASON_NODE_DOWN) || cau_node_was_postponed(node)) {
         node->error = CAU_WHY_NONE; /* its turn saw the same loss, and knew less of it */
     }
+    if (node->facts.standby != CAU_STANDBY_OURS) {
+        cau_node_mark_resumed(core, node); /* the progress may be older than its return */
+    }
     node->stored.no_retry = true;
     if (node->state == CAU_NODE_RESUMING) { /* that has to be finished in any case */
         cau_node_error(core, node, why, ret);
@@ -61,6 +59,8 @@ static void fail_for_crash(struct cau_core *core, struct cau_node *node, struct 
 {
     if (cau_canary_is(core, node)) {
         cau_run_stop(core, CAU_WHY_CANARY_FAILED); /* [SPEC 2.12] */
+    } else if (node->stored.crashed) {
+        cau_run_stop(core, CAU_WHY_NODE_KEEPS_CRASHING); /* each crash would renew the doubt */
     }
     node->left_at = node->left_at != 0 ? node->left_at : core->now;
     node->stored.loss_shared |= !node->stored.crashed && cau_node_fenced_with_bystander(core, node);
@@ -109,11 +109,15 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
     }
     bool not_repaired =
         facts->still_down || (lost && facts->instance_lost == facts->monitor_failed);
-    if (node->events.observing && not_repaired) {
-        enum cau_reason obstacle = cau_recovery_obstacle(core, node); /* [SPEC 9.21] */
-        return obstacle != CAU_WHY_NONE ? obstacle : CAU_WHY_SERVICE_FAILED;
+    bool has_failed = node->events.observing && not_repaired;
+    if (!has_failed && !lost) {
+        return CAU_WHY_NONE;
     }
-    return lost ? CAU_WHY_SERVICE_NOT_RECOVERED : CAU_WHY_NONE;
+    enum cau_reason obstacle = cau_recovery_obstacle(core, node); /* [SPEC 9.21] */
+    if (obstacle != CAU_WHY_NONE) {
+        return obstacle;
+    }
+    return has_failed ? CAU_WHY_SERVICE_FAILED : CAU_WHY_SERVICE_NOT_RECOVERED;
 }
 
 static bool is_observed(const struct cau_core *core, const struct cau_node *node)
@@ -175,6 +179,12 @@ static bool was_started_again(const struct cau_node *node)
            !node->facts.shut_down;
 }
 
+/* An unclean member has not left, so an earlier shutdown does not explain its state. */
+static bool is_unclean_member(const struct cau_node *node)
+{
+    return node->facts.member && !node->facts.clean;
+}
+
 /* Draws the conclusions that need no waiting. */
 static void judge_presence(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -183,7 +193,7 @@ static void judge_presence(struct cau_core *core, struct cau_node *node, struct 
                       node->epoch.doubt == CAU_DOUBT_DOWN;
     bool booted = (watch == CAU_WATCH_ON || found_down) && has_booted(node);
     bool left = (watch == CAU_WATCH_ON || watch == CAU_WATCH_RESTED) && !is_in_cluster(node);
-    if ((booted || left) && node->facts.shut_down) {
+    if ((booted || (left && !is_unclean_member(node))) && node->facts.shut_down) {
         cau_emit_status(core, ret, node, node->state, CAU_WHY_SHUT_DOWN, false);
         set_watch(core, node, CAU_WATCH_AWAY);
     } else if (booted || ((left || was_started_again(node)) && was_fenced(core, node))) {
@@ -249,7 +259,7 @@ static void update_doubt(struct cau_core *core, struct cau_node *node)
         node->epoch.doubt_since = CAU_NEVER; /* the repair can begin only now [SPEC 9.21] */
     }
     cau_watch_set_doubt(core, node, find_doubt(core, node));
-    bool counts = node->epoch.doubt != CAU_DOUBT_NONE && view_is_reliable(core);
+    bool counts = node->epoch.doubt != CAU_DOUBT_NONE && cau_view_obstacle(core) == CAU_WHY_NONE;
     node->epoch.doubt_since = counts ? cau_msec_min(node->epoch.doubt_since, core->now) : CAU_NEVER;
 }
 
@@ -321,10 +331,9 @@ void cau_watch_conclude(struct cau_core *core, struct cau_node *node, struct cau
     bool down = find_doubt(core, node) == CAU_DOUBT_DOWN ||
                 (node->status == CAU_STATUS_SUCCEEDED && cau_facts_show_down(&node->facts));
     bool booted = node->stored.watch == CAU_WATCH_ON && has_booted(node);
-    if ((down || booted) && !node->facts.shut_down) {
+    if ((down || booted) && (!node->facts.shut_down || is_unclean_member(node))) {
         /* Without quorum or lock, one that is down may only be out of reach. */
-        enum cau_reason loss =
-            node->facts.member && !node->facts.clean ? CAU_WHY_NODE_UNCLEAN : CAU_WHY_NODE_LOST;
+        enum cau_reason loss = is_unclean_member(node) ? CAU_WHY_NODE_UNCLEAN : CAU_WHY_NODE_LOST;
         fail_node(core, node, booted ? CAU_WHY_NODE_CRASHED : loss, ret);
     } else if (node->status == CAU_STATUS_SUCCEEDED && cau_node_runs_old_kernel(core, node)) {
         cau_node_revise(core, node, CAU_WHY_OLD_KERNEL, ret);

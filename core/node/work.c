@@ -219,6 +219,9 @@ static void limit_confirmation(struct cau_core *core, struct cau_node *node,
 
 void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    if (node->state == CAU_NODE_RESCANNING) {
+        cau_watch_begin_if_returned(core, node);
+    }
     if (lost_while_preparing(core, node, ret) || waits_for_installer(core, node, ret)) {
         return;
     }
@@ -287,6 +290,19 @@ void cau_work_stage(struct cau_core *core, struct cau_node *node, struct cau_act
     }
 }
 
+/* Returns why a scan or a download has failed. */
+static enum cau_reason plugin_failure_reason(const struct cau_core *core,
+                                             const struct cau_node *node,
+                                             const struct cau_result *result)
+{
+    if (node->state != CAU_NODE_STAGING) {
+        return cau_op_failure_reason(result, CAU_WHY_SCAN_FAILED);
+    }
+    bool timed_out = result->code == CAU_RC_UNKNOWN &&
+                     core->now - node->since >= core->plan.policy.stage_limit_ms;
+    return cau_op_failure_reason(result, timed_out ? CAU_WHY_STAGE_TIMEOUT : CAU_WHY_STAGE_FAILED);
+}
+
 void cau_work_plugin_result(struct cau_core *core, struct cau_node *node, uint8_t plugin,
                             const struct cau_result *result, struct cau_actions *ret)
 {
@@ -302,10 +318,7 @@ void cau_work_plugin_result(struct cau_core *core, struct cau_node *node, uint8_
     if (result->code != CAU_RC_OK) {
         node->attempt.plugins_failed |= (uint8_t)(1u << plugin);
         node->attempt.plugins_broken |= (uint8_t)(1u << plugin);
-        cau_node_error(
-            core, node,
-            cau_op_failure_reason(result, staging ? CAU_WHY_STAGE_FAILED : CAU_WHY_SCAN_FAILED),
-            ret);
+        cau_node_error(core, node, plugin_failure_reason(core, node, result), ret);
     }
 }
 
@@ -345,16 +358,33 @@ static bool enter_pre_gate(struct cau_core *core, struct cau_node *node, struct 
     return due;
 }
 
+/* Postpones the turn of a node that is still in service while its restart is inhibited. Only the
+ * installation shows whether a restart is needed, so any work counts. Returns whether the turn was
+ * postponed [SPEC 2.16]. */
+static bool postpone_if_inhibited(struct cau_core *core, struct cau_node *node,
+                                  struct cau_actions *ret)
+{
+    bool waits = node->facts.inhibited && !node->stored.pre_done && !cau_is_suspended(node) &&
+                 (cau_work_left(core, node) || cau_restart_wanted(node));
+    if (waits) {
+        cau_postpone_not_now(core, node, CAU_WHY_INHIBITED, CAU_WHY_INHIBITED, ret);
+    }
+    return waits;
+}
+
 /* The work of an attempt: gates, pre script, then whatever there is to do. Nothing to do: neither
  * drained nor restarted [SPEC 2.2]. */
 void cau_work_begin(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (enter_pre_gate(core, node, ret)) {
+    if (postpone_if_inhibited(core, node, ret) || enter_pre_gate(core, node, ret)) {
         return;
     }
     if (core->plan.policy.pre_script && !node->stored.pre_done) {
         cau_node_enter(core, node, CAU_NODE_PRE_SCRIPT, CAU_WHY_NONE, ret);
         return;
+    }
+    if (node->held_by == CAU_WHY_INHIBITED) {
+        node->epoch.not_now_since = CAU_NEVER;
     }
     node->stored.pre_done = true;
     if (node->attempt.is_further && !cau_work_left(core, node) && !node->facts.restart_needed) {
@@ -424,7 +454,7 @@ static void pass_done(struct cau_core *core, struct cau_node *node, struct cau_a
 void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     if (node->epoch.op == 0 && cau_node_resumed_by_other(node)) {
-        cau_node_fail_attempt(core, node, CAU_WHY_SUSPEND_FAILED, ret);
+        cau_node_fail_attempt(core, node, CAU_WHY_STANDBY_ENDED, ret);
         return;
     }
     if (is_lost(core, node, ret)) {
@@ -444,7 +474,7 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         return;
     }
     bool starts = !cau_is_suspended(node) && !node->attempt.touched;
-    if ((starts && cau_node_yields(core, node)) || cau_postpone_if_late(core, node, ret)) {
+    if ((starts && cau_node_yields(core, node)) || cau_postpone_if_barred(core, node, ret)) {
         return;
     }
     bool stops_stack = cau_install_stops_stack(core, node);
@@ -481,7 +511,8 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
     cau_window_mark_used(core, node);
     node->epoch.op = action->id;
     node->boot_before = node->facts.boot_id;
-    node->stored.begun = node->attempt.touched = node->local.installed_unseen = true;
+    node->attempt.touched = node->local.installed_unseen = true;
+    cau_node_record_work(core, node, CAU_WORK_INSTALL);
 }
 
 static void installed(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
@@ -496,7 +527,8 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
     case CAU_RC_OK:
     case CAU_RC_CANCELED:
         node->plugin++;
-        if (!node->stored.stopped && cau_to_install(core, node, plugin) > 0) { /* not by our wish */
+        if (!node->stored.stopped &&
+            cau_to_install(core, node, plugin, 1) > 0) { /* not by our wish */
             node->attempt.plugins_failed |= (uint8_t)(1u << plugin);
             node->attempt.plugins_broken |= (uint8_t)(1u << plugin);
             cau_node_error(core, node, CAU_WHY_INSTALL_FAILED, ret);

@@ -6,7 +6,7 @@
 static void cancel_node(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                         struct cau_actions *ret)
 {
-    if (node->attempts > 0 || node->stored.begun) {
+    if (node->attempts > 0 || cau_was_worked_on(node)) {
         cau_node_give_up(core, node, why, ret);
     } else {
         cau_node_finish(core, node, CAU_STATUS_CANCELED, why, ret);
@@ -106,8 +106,8 @@ static bool may_wait(struct cau_core *core, struct cau_node *node, struct cau_ac
     if (cau_defer_allowed(core)) {
         return true;
     }
-    cau_node_give_up(
-        core, node, node->held_by == CAU_WHY_NOT_NOW ? CAU_WHY_NOT_NOW : CAU_WHY_GATE_TIMEOUT, ret);
+    enum cau_reason why = (enum cau_reason)node->held_by;
+    cau_node_give_up(core, node, why == CAU_WHY_GATE_CLOSED ? CAU_WHY_GATE_TIMEOUT : why, ret);
     cau_recount(core, node);
     return false;
 }
@@ -238,8 +238,8 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
         } else if (leaves && cau_plan_node_at(core, order[i])->coordinates) {
             rest = CAU_WHY_HAND_OVER;
         } else if (offer_turn(core, node, taken_out, ret)) {
-            others_first |=
-                node->state == CAU_NODE_WAITING && !(taken_out && cau_canary_blocks(core, node));
+            others_first = others_first || (node->state == CAU_NODE_WAITING &&
+                                            !(taken_out && cau_canary_blocks(core, node)));
         } else if (node->why == CAU_WHY_QUORUM_WOULD_BE_LOST && core->turn_count == 0) {
             lacks_votes = others_first = true; /* they may be those of a node awaiting its retry */
         } else {

@@ -57,10 +57,11 @@ static bool has_unclean_roles(const struct cau_core *core)
     return false;
 }
 
-static bool any_promotion_waits(const struct cau_core *core)
+/* A service that is down may need a banned copy as its primary, which has to catch up first. */
+static bool awaits_banned_copy(const struct cau_core *core)
 {
     for (uint32_t i = 0; core->service_down && i < core->plan.node_count; i++) {
-        if (cau_node_at(core, i)->facts.promotion_waits) {
+        if (cau_node_at(core, i)->facts.ban_wait == CAU_BAN_WAIT_CATCH_UP) {
             return true;
         }
     }
@@ -72,7 +73,7 @@ static bool is_failover_under_way(const struct cau_core *core)
     if (!cau_lock_held(core) || view_defect(core) != CAU_WHY_NONE || core->cluster_maintenance) {
         return false;
     }
-    return core->electing || any_promotion_waits(core) ||
+    return core->electing || awaits_banned_copy(core) ||
            (!core->idle && (core->service_down || has_unclean_roles(core)));
 }
 
@@ -100,7 +101,8 @@ static bool wait_for_failover(struct cau_core *core)
     return cau_closing_deadline(core) != CAU_NEVER;
 }
 
-/* Waits for a new view with quorum, for a failover, and until the watch has judged every node. */
+/* Waits for a new view with quorum, for a failover, until the watch has judged every node, and
+ * for banned copies to catch up. */
 static bool look_is_over(struct cau_core *core)
 {
     enum cau_reason defect = view_defect(core);
@@ -109,7 +111,8 @@ static bool look_is_over(struct cau_core *core)
     }
     if (defect == CAU_WHY_NONE) {
         core->phase_limit = CAU_NEVER;
-        return !wait_for_failover(core) && core->doubt_count == 0;
+        return !wait_for_failover(core) && core->doubt_count == 0 &&
+               !cau_bans_are_awaited(core, !cau_stopping(core));
     }
     cau_msec limit = cau_stopping(core) ? CAU_PROOF_MS : CAU_LOCK_GIVE_UP_MS;
     core->phase_limit = cau_msec_min(core->phase_limit, core->now + limit);
@@ -195,7 +198,8 @@ bool cau_closing_advance(struct cau_core *core, struct cau_actions *ret)
         begin_step(core, CAU_CLOSING_JUDGED);
     }
     if (core->closing == CAU_CLOSING_JUDGED && cau_level_settled(core, ret) &&
-        !wait_for_failover(core) && !has_new_doubt(core)) {
+        !wait_for_failover(core) && !has_new_doubt(core) &&
+        !cau_bans_are_awaited(core, !cau_stopping(core))) {
         /* The cluster may have gone out of sight at the level's barrier, or lost its quorum during
          * a failover. */
         if (!cau_lock_held(core) || core->observer_count == 0 ||
@@ -235,7 +239,7 @@ static struct cause cause_of(const struct cau_core *core, const struct cau_node 
     if (node->stored.trouble_s != 0 && cau_result_counts_as_failed(node) && !is_limit(node->why)) {
         /* Its result keeps an earlier error, which did not end the run. */
         bool lost = core->stop_why == CAU_WHY_MAX_LOST_NODES_EXCEEDED && cau_restart_lost(node) &&
-                    node->why != CAU_WHY_NOT_REJOINED;
+                    !cau_why_is_late_return(node->why);
         return (struct cause){node->stored.trouble_s,
                               lost ? CAU_WHY_REBOOT_TIMEOUT : (enum cau_reason)node->why};
     }

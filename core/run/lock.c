@@ -86,7 +86,10 @@ static void claim(struct cau_core *core, const struct cau_result *result, struct
     if (!core->lock.took_over && !core->touched) {
         cau_abandon_progress(core, result->progress, result->progress_size);
     }
-    core->lock.epoch = core->lock.value.epoch + 1;
+    /* The nodes refuse lower epochs than they have seen, and the store may have been restored from
+     * a backup since then [SPEC 4.3]. */
+    uint64_t stored = core->lock.value.epoch;
+    core->lock.epoch = (result->seen_epoch > stored ? result->seen_epoch : stored) + 1;
     step(core, CAU_LOCKS_CLAIMING, CAU_NEVER);
     write_store(core, CAU_LOCK_CLAIMED, ret);
 }
@@ -125,15 +128,16 @@ static void claim_free(struct cau_core *core, const struct cau_result *result,
     claim(core, result, ret);
 }
 
-/* After a rest: is the run as we left it? A lock that somebody holds by hand meanwhile is waited
- * for [SPEC 4.8]. */
+/* After a rest: is the run as we left it? If our rest was never stored, a successor's has the same
+ * number. A lock that somebody holds by hand meanwhile is waited for [SPEC 4.8]. */
 static void come_back(struct cau_core *core, const struct cau_result *result,
                       struct cau_actions *ret)
 {
     struct cau_rest rest;
     cau_msec expires = cau_msec_add(result->lock.stamp, core->plan.lock_expiry_ms);
     if (!cau_progress_resting(result->progress, result->progress_size, &rest) ||
-        !cau_guid_equal(rest.run, core->run) || rest.number != core->rests) {
+        !cau_guid_equal(rest.run, core->run) || rest.number != core->rests ||
+        rest.epoch > core->lock.epoch) {
         cau_run_abort(core, CAU_WHY_CONTINUED_ELSEWHERE, ret);
     } else if (result->lock.phase != CAU_LOCK_FREE && core->now < expires) {
         core->lock.since = core->now;

@@ -15,7 +15,7 @@ enum rank {
 
 static enum rank turn_rank(const struct cau_core *core, const struct cau_node *node)
 {
-    if (node->epoch.in_turn || node->stored.begun) {
+    if (node->epoch.in_turn || cau_was_worked_on(node)) {
         return RANK_STARTED;
     }
     if (!node->local.on_trial) {
@@ -72,7 +72,7 @@ static bool marks_may_have_changed(const struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->trial_count; i++) {
         const struct cau_node *node = cau_node_at(core, cau_order(core)[i]);
-        if (node->mark.op != CAU_MARK_KEEP || node->stored.begun) {
+        if (node->mark.op != CAU_MARK_KEEP || cau_was_worked_on(node)) {
             return true;
         }
     }
@@ -100,7 +100,7 @@ bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
     if (node->epoch.awaits_verdict) {
         return waits_for_verdict(core, node);
     }
-    if (node->stored.begun || cau_is_suspended(node)) {
+    if (cau_was_worked_on(node) || cau_is_suspended(node)) {
         return false;
     }
     if (core->trial_count > 0 && waits_for_trial(core, node)) {
@@ -133,7 +133,7 @@ static struct cau_node_mark mark_for_result(const struct cau_node *node, uint8_t
     } else if (node->stored.loss_shared) {
         mark.why = CAU_WHY_UNCHECKED; /* the loss says nothing about the update */
     } else if (cau_restart_lost(node)) {
-        mark.why = node->error == CAU_WHY_NOT_REJOINED ? node->error : CAU_WHY_REBOOT_TIMEOUT;
+        mark.why = cau_why_is_late_return(node->error) ? node->error : CAU_WHY_REBOOT_TIMEOUT;
     } else if (node->stored.crashed && stop_why != CAU_WHY_CANARY_FAILED) {
         mark.why = CAU_WHY_NODE_CRASHED;
     } else if (stop_why == CAU_WHY_CANARY_FAILED && !incomplete) {
@@ -150,7 +150,7 @@ static bool any_updated_well(const struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *node = cau_node_at(core, i);
-        if (node->stored.begun && node->status == CAU_STATUS_SUCCEEDED) {
+        if (cau_was_worked_on(node) && node->status == CAU_STATUS_SUCCEEDED) {
             return true;
         }
     }
@@ -273,7 +273,7 @@ void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_n
 {
     bool working = stored->intent == CAU_INTENT_INSTALL || stored->intent == CAU_INTENT_RESTART;
     bool updated = working || stored->taken_succeeded + stored->restarts > 0 ||
-                   (stored->attempt.begun_before && stored->intent != CAU_INTENT_SUSPEND);
+                   (cau_was_worked_on(stored) && stored->intent != CAU_INTENT_SUSPEND);
     /* The notes of the abandoned run apply only until this claim is stored. */
     bool judged = updated && core->plan.policy.recover_limit_ms > 0;
     uint32_t failed = judged ? cau_node_at(core, index)->facts.service_failed : 0;

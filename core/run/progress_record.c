@@ -5,11 +5,12 @@
  *            digest u64, start i64, nodes u32, notes u32, stop reason u8, rests u16, windows lost
  *            u8, nodes digest u32 (the last two and the tag are 0 in older ones);
  *            idle windows u8, tag of the latest window that was counted or used u8, number of
- *            automatic canaries u16 (0 in older ones), 4 zero bytes
+ *            automatic canaries u16 (0 in older ones), epoch of the writer u32 (likewise)
  *     node   state class u8, intent u8, status u8, reason u8, error u8, attempt u8, restarts u16,
  *            flags u16, succeeded u16, failed u16, boot kind u8, soft u8, boot id u64, first
  *            suspended i64, suspended since i64, suspended for i64;
- *            the 7 enumerations of cau_node_stored as u8, a zero byte, waited u32, trouble u32
+ *            the 7 enumerations of cau_node_stored as u8, its `work` u8 (0 in older ones),
+ *            waited u32, trouble u32
  *
  * In version 1, head and node end at the semicolon, and the flags differ: see progress_v1.c. */
 #include "core/progress.h"
@@ -18,6 +19,7 @@
 #include <string.h>
 
 #define MOMENT_MAX (INT64_C(1) << 48) /* beyond the year 10000; sums of such do not overflow */
+#define WORKED_ON  (1u << 1)          /* among the flags: all that older records show of `work` */
 
 enum { CLASS_WAITING, CLASS_OUT, CLASS_DONE };
 
@@ -48,7 +50,7 @@ static uint64_t at_most(uint64_t value, uint64_t limit)
 
 static uint16_t pack_flags(const struct cau_node_stored *stored)
 {
-    unsigned bits = 0;
+    unsigned bits = stored->work != 0 ? WORKED_ON : 0;
 #define STORED_FLAG(name, bit)                                                                     \
     _Static_assert((bit) < 16, "the record has 16 bits for flags");                                \
     bits |= (unsigned)stored->name << (bit);
@@ -73,8 +75,9 @@ static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_
     /* An attempt that did no work yet is not used up by a take-over. */
     uint32_t attempt = node->attempts - (node->epoch.in_turn && !out && node->attempts > 0);
     struct cau_node_stored stored = node->stored;
-    if (node->intent == CAU_INTENT_SUSPEND && cau_is_suspended(node)) {
-        stored.begun = node->attempt.begun_before; /* the suspend may never take effect */
+    if (node->intent == CAU_INTENT_SUSPEND && cau_is_suspended(node) &&
+        !node->attempt.drained_before) {
+        stored.work &= (uint8_t)~CAU_WORK_DRAIN; /* the suspend may never take effect */
     }
     put(&at, cau_final(node->state) ? CLASS_DONE : out ? CLASS_OUT : CLASS_WAITING, 1);
     put(&at, node->intent, 1);
@@ -99,7 +102,7 @@ static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_
     put(&at, stored.watch, 1);
     put(&at, stored.checks_due, 1);
     put(&at, stored.waited_for, 1);
-    put(&at, 0, 1);
+    put(&at, stored.work, 1);
     put(&at, stored.waited_s, 4);
     put(&at, stored.trouble_s, 4);
 }
@@ -135,7 +138,7 @@ static void put_head(uint8_t *at, const struct cau_core *core)
     put(&at, core->idle_windows, 1);
     put(&at, core->idle_window_tag, 1);
     put(&at, core->auto_canaries, 2);
-    put(&at, 0, 4);
+    put(&at, core->lock.epoch, 4);
 }
 
 size_t cau_progress_again(const struct cau_core *core, void *buf, size_t size,
@@ -185,7 +188,7 @@ static void parse_row_tail(struct cau_node_stored *stored, const uint8_t **at)
     stored->watch = (uint8_t)get(at, 1);
     stored->checks_due = (uint8_t)get(at, 1);
     stored->waited_for = (uint8_t)get(at, 1);
-    *at += 1;
+    stored->work = (uint8_t)get(at, 1);
     stored->waited_s = (uint32_t)get(at, 4);
     stored->trouble_s = (uint32_t)get(at, 4);
 }
@@ -214,10 +217,16 @@ static void parse_node(struct cau_node *node, const uint8_t **at, uint64_t versi
     } else {
         node->stored = unpack_flags(flags);
         parse_row_tail(&node->stored, at);
+        if (!cau_was_worked_on(node) && (flags & WORKED_ON)) {
+            node->stored.work = CAU_WORK_DRAIN | CAU_WORK_INSTALL;
+        }
     }
     /* The record does not show whether the result of every installation has arrived. */
-    node->local.installed_unseen = node->attempt.begun_before = node->stored.begun;
-    node->stored.begun |= cau_is_suspended(node) && node->intent == CAU_INTENT_SUSPEND;
+    node->local.installed_unseen = cau_had_work(node, CAU_WORK_INSTALL);
+    node->attempt.drained_before = cau_had_work(node, CAU_WORK_DRAIN);
+    if (cau_is_suspended(node) && node->intent == CAU_INTENT_SUSPEND) {
+        node->stored.work |= CAU_WORK_DRAIN;
+    }
     node->local.unrecovered = cau_reason_has(node->error, CAU_REASON_UNRECOVERED);
     node->local.details_missing = node->taken_succeeded + node->taken_failed > 0;
 }

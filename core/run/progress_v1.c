@@ -64,7 +64,7 @@ struct cau_node_stored cau_convert_v1_flags(const struct cau_node *node, uint16_
 {
     return (struct cau_node_stored){
         .pre_done = flags & V1_PRE_DONE,
-        .begun = flags & V1_BEGUN,
+        .work = flags & V1_BEGUN ? CAU_WORK_DRAIN | CAU_WORK_INSTALL : 0,
         .feature_installed = flags & V1_FEATURE_INSTALLED,
         .refused_at_close = flags & V1_REFUSED_AT_CLOSE,
         .gates_owed = flags & V1_GATES_OWED,

@@ -58,7 +58,7 @@ static void close_window(struct cau_core *core)
 void cau_rest_begin(struct cau_core *core, enum cau_reason why, cau_msec until,
                     const struct cau_node *next, struct cau_actions *ret)
 {
-    if (!is_quiet(core)) {
+    if (!is_quiet(core) || cau_bans_are_awaited(core, false)) {
         return;
     }
     enter(core, until);

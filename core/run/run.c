@@ -48,17 +48,13 @@ static enum cau_reason preflight_refusal(const struct cau_core *core)
 
 static void preflight(struct cau_core *core, struct cau_actions *ret)
 {
-    if (!core->whole_seen || core->observer_count == 0 || !core->settled || !core->quorate) {
+    enum cau_reason why = cau_view_obstacle(core);
+    if (why != CAU_WHY_NONE) {
         if (core->now >= core->phase_limit) {
-            cau_run_abort(core,
-                          core->observer_count == 0 ? CAU_WHY_CLUSTER_UNREACHABLE
-                          : !core->settled          ? CAU_WHY_UNSETTLED
-                                                    : CAU_WHY_NOT_QUORATE,
-                          ret);
+            cau_run_abort(core, why == CAU_WHY_NO_VIEW ? CAU_WHY_CLUSTER_UNREACHABLE : why, ret);
         }
         return;
     }
-    enum cau_reason why = CAU_WHY_NONE;
     if (core->plan.mode != CAU_MODE_RECOVER) {
         why = preflight_refusal(core);
     }
@@ -205,7 +201,7 @@ void cau_run_timers(struct cau_core *core, struct cau_actions *ret)
 static bool has_any_node_begun(const struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        if (cau_node_at(core, i)->stored.begun) {
+        if (cau_was_worked_on(cau_node_at(core, i))) {
             return true;
         }
     }
@@ -277,6 +273,9 @@ void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
     case CAU_RUN_LOCKING:
         if (cau_stopping(core) && lock_idle) {
             cau_run_abort(core, (enum cau_reason)core->stop_why, ret);
+        } else if (core->plan.mode == CAU_MODE_RECOVER && cau_lock_held(core) &&
+                   !cau_bans_are_awaited(core, false)) {
+            cau_run_end_recovery(core, ret);
         }
         break;
     case CAU_RUN_RECOVERING:
@@ -335,5 +334,6 @@ cau_msec cau_run_deadline(const struct cau_core *core)
     }
     at = cau_msec_min(at, cau_rest_reached(core) ? core->rest_until : core->observe_at);
     at = cau_msec_min(at, cau_closing_deadline(core));
+    at = cau_msec_min(at, core->bans.wake_at);
     return cau_msec_min(at, core->phase_limit);
 }

@@ -49,6 +49,7 @@ void cau_run_save_report(struct cau_core *core, struct cau_actions *ret);
 void cau_run_report(struct cau_core *core, struct cau_actions *ret);
 /* Is a node offline although require_all_nodes_online is set? [SPEC 1.5] */
 bool cau_run_lacks_required_node(const struct cau_core *core);
+void cau_run_end_recovery(struct cau_core *core, struct cau_actions *ret);
 void cau_run_locked(struct cau_core *core, struct cau_actions *ret);
 
 /* ---- progress_v1.c ---- */
@@ -100,5 +101,19 @@ void cau_run_report_result(struct cau_core *core, const struct cau_result *resul
 void cau_run_timers(struct cau_core *core, struct cau_actions *ret);
 void cau_run_advance(struct cau_core *core, struct cau_actions *ret);
 cau_msec cau_run_deadline(const struct cau_core *core);
+
+/* ---- bans.c ---- */
+
+void cau_bans_forget(struct cau_core *core);
+/* Call this with a node's old and new facts. It clears what the new ones say about copies if the
+ * options turn bans off. */
+void cau_bans_take_facts(struct cau_core *core, const struct cau_node_facts *before,
+                         struct cau_node_facts *now);
+void cau_bans_advance(struct cau_core *core, struct cau_actions *ret);
+void cau_bans_result(struct cau_core *core, const struct cau_result *result,
+                     struct cau_actions *ret);
+/* Returns whether the run has to keep its lock, because a ban is about to be written or
+ * lifted. With `awaits_catch_up`, it also waits for a copy that is measured to be behind. */
+bool cau_bans_are_awaited(struct cau_core *core, bool awaits_catch_up);
 
 #endif

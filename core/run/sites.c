@@ -27,7 +27,7 @@ static bool is_blocked(struct cau_core *core, const struct cau_node *node)
 {
     /* A predecessor with another order may have begun it. It may hold the only slot, or be the
      * canary, so the earlier site would wait for it in turn. */
-    if (node->stored.begun || cau_is_suspended(node) || node->local.on_trial ||
+    if (cau_was_worked_on(node) || cau_is_suspended(node) || node->local.on_trial ||
         node->epoch.awaits_verdict) {
         return false;
     }

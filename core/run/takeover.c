@@ -13,6 +13,7 @@
 static bool repeat_report_or_unlock(struct cau_core *core, struct cau_actions *ret)
 {
     core->lock.op = 0;
+    cau_bans_forget(core);
     core->level_op = 0;
     core->level_barrier = CAU_BARRIER_SHUT;
     core->level_tries = 0;
@@ -97,8 +98,10 @@ void cau_recover(struct cau_core *core)
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
         node->epoch.to_recover = !cau_final(node->state) && cau_node_may_be_out(node);
-        if (node->stored.begun) { /* its replica may have just returned [SPEC 9.2] */
+        if (cau_was_worked_on(node)) { /* its replica may have just returned [SPEC 9.2] */
             node->epoch.score_due_at = core->now + node->facts.monitor_ms;
+            cau_canary_enlist(core, node); /* an older record, or another policy, names none */
+            cau_recount(core, node);
         }
         if (went_down_unseen(node)) {
             cau_node_went_down(core, node);

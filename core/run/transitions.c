@@ -2,14 +2,21 @@
  * reports, or is aborted. */
 #include "core/run/run.h"
 
-/* Returns a service whose outdated copy waits for a primary, or 0 [SPEC 9.24]. */
-static uint32_t service_without_primary(const struct cau_core *core)
+/* Returns a service whose outdated copy waits for a primary, or else one with a banned copy; or 0
+ * [SPEC 9.24]. */
+static uint32_t find_outdated_service(const struct cau_core *core, enum cau_reason *ret_why)
 {
-    uint32_t service = 0;
-    for (uint32_t i = 0; service == 0 && i < core->plan.node_count; i++) {
-        service = cau_node_at(core, i)->facts.awaits_primary;
+    uint32_t banned = 0;
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node_facts *facts = &cau_node_at(core, i)->facts;
+        if (facts->awaits_primary != 0) {
+            *ret_why = CAU_WHY_NO_PRIMARY;
+            return facts->awaits_primary;
+        }
+        banned = banned != 0 ? banned : facts->banned_copy;
     }
-    return service;
+    *ret_why = CAU_WHY_COPY_BANNED;
+    return banned;
 }
 
 /* Why the run as a whole did not come to its end: a stop, no time left to begin some node, or
@@ -28,11 +35,13 @@ static enum cau_reason cause(const struct cau_core *core)
     if (core->spoiled_count == 0 && core->closing_why != CAU_WHY_NONE) {
         return (enum cau_reason)core->closing_why;
     }
-    if (core->spoiled_count == 0 && core->plan.mode == CAU_MODE_RUN &&
-        service_without_primary(core) != 0) {
-        return CAU_WHY_NO_PRIMARY;
+    enum cau_reason why;
+    bool is_outdated = core->spoiled_count == 0 && core->plan.mode == CAU_MODE_RUN &&
+                       find_outdated_service(core, &why) != 0;
+    if (cau_marks_withhold(core) && !(is_outdated && why == CAU_WHY_NO_PRIMARY)) {
+        return CAU_WHY_SUSPECT_UPDATE;
     }
-    return cau_marks_withhold(core) ? CAU_WHY_SUSPECT_UPDATE : CAU_WHY_NONE;
+    return is_outdated ? why : CAU_WHY_NONE;
 }
 
 static enum cau_status outcome(const struct cau_core *core, enum cau_reason why)
@@ -65,8 +74,9 @@ static void emit_cluster_result(struct cau_core *core, struct cau_actions *ret)
     record->status = core->status;
     record->why = core->why;
     record->service = cau_why_names_service(core->why) ? core->stop_service : 0;
-    if (core->why == CAU_WHY_NO_PRIMARY && record->service == 0) {
-        record->service = service_without_primary(core);
+    if ((core->why == CAU_WHY_NO_PRIMARY || core->why == CAU_WHY_COPY_BANNED) &&
+        record->service == 0) {
+        record->service = find_outdated_service(core, &(enum cau_reason){0});
     }
     record->succeeded = core->succeeded_count;
     record->failed = core->failed_count;
@@ -109,7 +119,7 @@ void cau_run_abort(struct cau_core *core, enum cau_reason why, struct cau_action
         struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
         if (node->intent != CAU_INTENT_NONE && node->facts.standby == CAU_STANDBY_OURS) {
             node->stored.out = cau_is_suspended(node) ? node->stored.out : CAU_OUT_OURS;
-            node->stored.begun = true;
+            cau_node_record_work(core, node, CAU_WORK_DRAIN);
         }
     }
     cau_touch_all(core);
@@ -180,7 +190,7 @@ void cau_run_report(struct cau_core *core, struct cau_actions *ret)
 
 /* ForceRecovery: the lock was taken over and will be freed, the progress goes with it. Suspended
  * nodes are listed, not resumed [SPEC 4.4]. */
-static void recover_only(struct cau_core *core, struct cau_actions *ret)
+void cau_run_end_recovery(struct cau_core *core, struct cau_actions *ret)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *node = cau_node_at(core, i);
@@ -230,8 +240,9 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
         cau_service_stop_run(core, CAU_WHY_LAGGING_PROMOTED, 0); /* a predecessor has stored it */
     }
     if (core->plan.mode == CAU_MODE_RECOVER) {
-        recover_only(core, ret);
-    } else if (core->lock.took_over || core->after_replay) {
+        return; /* it ends once the bans are up to date */
+    }
+    if (core->lock.took_over || core->after_replay) {
         cau_run_enter(core, CAU_RUN_RECOVERING);
         core->recover_at = core->now;
         core->phase_limit = cau_msec_add(core->now, core->plan.lock_expiry_ms);

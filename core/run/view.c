@@ -45,7 +45,9 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
     if (has_gone_down(core, node, facts)) {
         cau_node_went_down(core, node);
     }
+    const struct cau_node_facts before = node->facts;
     node->facts = *facts;
+    cau_bans_take_facts(core, &before, &node->facts);
     memset(node->facts.zero, 0, sizeof node->facts.zero); /* the digest covers it */
     core->unclean_count += !facts->clean;
     core->degraded_count += !facts->storage_ok;

@@ -81,6 +81,32 @@ enum cau_evidence cau_clone_evidence(const char *agents, bool promotable)
     return fits || evidence == CAU_EVIDENCE_STORAGE ? evidence : CAU_EVIDENCE_NONE;
 }
 
+uint16_t cau_protection_of(const struct cau_replication_setup *setup)
+{
+    const char *agents = setup->agents;
+    bool is_storage = cau_agent_evidence(agents) == CAU_EVIDENCE_STORAGE;
+    if (setup->stateless) {
+        return 0;
+    }
+    if (cau_agent_has(agents, CAU_AGENT_JOINS_BY_PROMOTION)) {
+        bool waits = !setup->two_node_mode || !cau_agent_has(agents, CAU_AGENT_TWO_NODE_MODE);
+        return waits ? 0 : CAU_PROTECT_STOP;
+    }
+    if (setup->several_primaries && !is_storage) { /* it may well catch up by its promotion too */
+        return CAU_PROTECT_STOP;
+    }
+    bool outranks = setup->outranks_primary || cau_agent_has(agents, CAU_AGENT_OUTRANKS_PRIMARY);
+    bool skips = cau_agent_has(agents, CAU_AGENT_SKIPS_WRITES);
+    return (
+        uint16_t)(CAU_PROTECT_BAN | (is_storage ? CAU_PROTECT_STORAGE : 0) |
+                  (outranks ? CAU_PROTECT_SCORE : 0) |
+                  (skips ? CAU_PROTECT_STOP | CAU_PROTECT_REBUILD : 0) |
+                  (setup->in_bundle ? CAU_PROTECT_STOP | CAU_PROTECT_BUNDLE : 0) |
+                  (cau_agent_has(agents, CAU_AGENT_COMPARES_COPIES) ? CAU_PROTECT_ELECTION : 0) |
+                  (cau_agent_has(agents, CAU_AGENT_VETOES_PROMOTION) ? CAU_PROTECT_VETO : 0) |
+                  (cau_agent_has(agents, CAU_AGENT_ELECTS_ITSELF) ? CAU_PROTECT_STOP_UNFENCED : 0));
+}
+
 struct cau_client_recovery cau_agent_client_recovery(const char *agents)
 {
     struct cau_client_recovery longest = {0, "its recovery"};

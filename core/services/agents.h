@@ -51,11 +51,48 @@ enum cau_agent_trait {
     CAU_AGENT_STARTS_ALONE = 1 << 17,
     /* With ENSA1, ERS ends once ASCS has started beside it, and ASCS is not failed back. */
     CAU_AGENT_COPY_ENDS = 1 << 18,
-    /* It needs the other copies to restore a lost primary, so an outdated one is not banned. */
+    /* Without a primary, it waits for the other copies and then chooses the latest. */
     CAU_AGENT_WAITS_FOR_COPIES = 1 << 19,
-    /* With `two_node_mode`, it does not wait for them, and the ban applies. */
+    /* With `two_node_mode`, it does not wait, so an outdated copy is stopped without a primary. */
     CAU_AGENT_TWO_NODE_MODE = 1 << 20,
+    /* A copy catches up by being promoted, so its promotion is never banned. */
+    CAU_AGENT_JOINS_BY_PROMOTION = 1 << 21,
+    /* An outdated copy is stopped without a primary, and needs a rebuild after any promotion. */
+    CAU_AGENT_SKIPS_WRITES = 1 << 22,
+    /* After the primary's loss it compares the copies, so one that it prefers loses its ban. */
+    CAU_AGENT_COMPARES_COPIES = 1 << 23,
+    /* An outdated copy that runs alone is stopped until the lost primary has been fenced. */
+    CAU_AGENT_ELECTS_ITSELF = 1 << 24,
+    /* It elects at the promotion, so with three copies a ban ends when the primary is lost. */
+    CAU_AGENT_VETOES_PROMOTION = 1 << 25,
 };
+
+/* How the outdated copies of a service are kept from replacing its primary, as a set of bits
+ * [SPEC 9.24]. */
+enum cau_protection {
+    CAU_PROTECT_BAN = 1 << 0,           /* their promotion is banned */
+    CAU_PROTECT_STOP = 1 << 1,          /* they are stopped while no primary stays */
+    CAU_PROTECT_STOP_UNFENCED = 1 << 2, /* CAU_AGENT_ELECTS_ITSELF */
+    CAU_PROTECT_BUNDLE = 1 << 3,        /* the ban of promotion is only a record there */
+    CAU_PROTECT_REBUILD = 1 << 4,       /* CAU_AGENT_SKIPS_WRITES */
+    CAU_PROTECT_ELECTION = 1 << 5,      /* CAU_AGENT_COMPARES_COPIES */
+    CAU_PROTECT_SCORE = 1 << 6,         /* a measurement lifts no ban before the score is fresh */
+    CAU_PROTECT_STORAGE = 1 << 7,       /* CAU_EVIDENCE_STORAGE */
+    CAU_PROTECT_VETO = 1 << 8,          /* CAU_AGENT_VETOES_PROMOTION */
+};
+
+/* What the configuration says about a promotable service. */
+struct cau_replication_setup {
+    const char *agents;
+    bool stateless;
+    bool in_bundle;
+    bool several_primaries;
+    bool two_node_mode;    /* the agent's parameter */
+    bool outranks_primary; /* known otherwise than by CAU_AGENT_OUTRANKS_PRIMARY */
+};
+
+/* Returns a set of enum cau_protection; 0 if its copies need none. */
+uint16_t cau_protection_of(const struct cau_replication_setup *setup);
 
 /* `agents` is "ocf:heartbeat:pgsql", the type alone, or several of these separated by blanks, as
  * for a group. Of several, the best evidence and all traits count. */

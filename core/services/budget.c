@@ -45,7 +45,9 @@ void cau_budget_add_peer(struct cau_budget *budget, const struct cau_service *se
     uint8_t staying = peer->in_service ? peer->instance : 0;
     bool good = is_good_copy(service, staying);
     budget->candidates += could_serve(staying);
-    budget->serving += cau_instance_is_serving(service, staying);
+    /* Without a primary, nothing shows that a replica is in sync. */
+    budget->serving +=
+        cau_instance_is_serving(service, staying) && !cau_service_lacks_primary(service);
     budget->copies += good;
     budget->reduced |= !good && (peer->noted & CAU_INSTANCE_RUNNING);
 }

@@ -1,285 +1,429 @@
 /* See copies.h. */
 #include "core/services/copies.h"
 
+#include "core/services/agents.h"
+
+#include <assert.h>
 #include <string.h>
+
+/* Views fail for a moment whenever the membership changes. A promotion, the loss of that node and
+ * its fencing take longer together. */
+#define BRIEF_GAP_MS 5000
 
 /* The numbers of promoted copies. Each includes the next. */
 struct primaries {
     uint32_t listed;
     uint32_t online;
-    uint32_t staying;   /* they are not about to be demoted */
-    uint32_t stranding; /* any other copy that could be promoted would replace them */
+    uint32_t staying; /* nothing is about to demote them */
 };
 
-static bool is_listed_as_primary(const struct cau_copy *copy)
+/* One view of a service. */
+struct survey {
+    const struct cau_copies *copies;
+    struct primaries primaries;
+    uint32_t witness_rank; /* 1 + the best rank of the running, current replicas; 0: none runs */
+    bool has_rival;        /* a node in service has a copy that is not outdated, running or not */
+    cau_msec now;
+};
+
+static bool has_protection(const struct cau_copies *copies, enum cau_protection protection)
+{
+    return (copies->service->protection & protection) != 0;
+}
+
+static bool is_running(const struct cau_copy *copy)
+{
+    return (copy->instance & CAU_INSTANCE_RUNNING) != 0;
+}
+
+static bool is_primary(const struct cau_copy *copy)
 {
     return (copy->instance & CAU_INSTANCE_PROMOTED) || copy->failed_as_primary;
 }
 
-static struct primaries count_primaries(const struct cau_copy *copies, uint32_t count)
+static bool is_protected(const struct cau_service *service)
+{
+    return service->serves && service->configured > 1 && service->protection != 0;
+}
+
+static struct primaries count_primaries(const struct cau_copies *copies)
 {
     struct primaries primaries = {0};
-    for (uint32_t i = 0; i < count; i++) {
-        primaries.listed += is_listed_as_primary(&copies[i]);
-        if (copies[i].instance & CAU_INSTANCE_PROMOTED) {
-            primaries.online += copies[i].online;
-            bool stays = copies[i].online && !copies[i].drained && !copies[i].will_be_demoted;
-            primaries.staying += stays;
-            primaries.stranding += stays && copies[i].strands_follower;
-        }
+    for (uint32_t i = 0; i < copies->count; i++) {
+        const struct cau_copy *copy = &copies->list[i];
+        bool is_online = (copy->instance & CAU_INSTANCE_PROMOTED) && copy->online;
+        bool is_displaced = copy->strands_follower && has_protection(copies, CAU_PROTECT_BUNDLE);
+        primaries.listed += is_primary(copy);
+        primaries.online += is_online;
+        primaries.staying += is_online && !copy->drained && !copy->will_be_demoted && !is_displaced;
     }
     return primaries;
 }
 
-/* A spare node has no copy that could miss anything. */
-static bool is_spare(const struct cau_copy *copy, const struct cau_service *service)
+bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint32_t index,
+                         bool arrives)
 {
-    return !(copy->instance & CAU_INSTANCE_RUNNING) && !is_listed_as_primary(copy) &&
-           copy->in_service && service->now.running >= service->configured;
+    assert(drained < copies->count && index < copies->count);
+    const struct cau_copy *copy = &copies->list[index];
+    if (!is_protected(copies->service) || !has_protection(copies, CAU_PROTECT_BAN) ||
+        is_primary(copy) || cau_ban_is_in_force(copy->ban) || count_primaries(copies).listed == 0) {
+        return false;
+    }
+    if (index == drained) {
+        return is_running(copy) || copy->is_dormant;
+    }
+    /* Once the only running copy has stopped, any other that starts would be promoted. */
+    bool stops_last = is_primary(&copies->list[drained]) && copies->service->now.running == 1;
+    return !is_running(copy) && (arrives || (stops_last && copy->is_dormant));
 }
 
-/* Returns the state of a copy whose past the coordinator has not seen. */
-static enum cau_copy_state infer_state(const struct cau_copy *copy,
-                                       const struct cau_service *service,
-                                       const struct primaries *primaries)
+/* Returns whether a node that is gone may have had the last primary. That is open only for a
+ * service whose outdated copies have no ban beside a primary. */
+static bool may_have_lost_primary(const struct cau_copies *copies)
 {
-    /* A person who has waived a ban after its run knows of the loss. */
-    bool was_awaited = copy->ban == CAU_BAN_WAIVED ? copy->noted : copy->unconfirmed;
-    /* The replica that it was held for may have replaced it, and then failed too. */
-    bool may_have_been_replaced =
-        copy->left_while_held && copy->online && (copy->instance & CAU_INSTANCE_PROMOTED);
-    if (was_awaited || may_have_been_replaced || cau_ban_is_in_force(copy->ban)) {
+    for (uint32_t i = 0; i < copies->count && !has_protection(copies, CAU_PROTECT_BAN); i++) {
+        const struct cau_copy *copy = &copies->list[i];
+        if (!copy->online && !copy->is_excluded && !cau_ban_is_in_force(copy->ban)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum cau_hold cau_drain_holds_copy(const struct cau_copies *copies, uint32_t drained)
+{
+    assert(drained < copies->count);
+    const struct cau_service *service = copies->service;
+    const struct cau_copy *copy = &copies->list[drained];
+    bool may_start = copy->is_dormant || copy->is_planned ||
+                     (copy->is_excluded && service->now.running < service->configured);
+    if (!is_protected(service) || is_running(copy) || is_primary(copy) || !may_start) {
+        return CAU_HOLD_NONE;
+    }
+    bool is_left_behind = count_primaries(copies).listed > 0 || may_have_lost_primary(copies);
+    return is_left_behind ? CAU_HOLD_BESIDE_PRIMARY : CAU_HOLD_WITHOUT_PRIMARY;
+}
+
+/* ---- states ---- */
+
+/* Returns whether all instances run elsewhere, so that the node has no copy to protect. */
+static bool is_spare(const struct survey *survey, const struct cau_copy *copy)
+{
+    const struct cau_service *service = survey->copies->service;
+    return copy->in_service && !copy->is_planned && service->now.running >= service->configured;
+}
+
+static bool has_skipped_writes(const struct survey *survey, const struct cau_copy *copy)
+{
+    return has_protection(survey->copies, CAU_PROTECT_REBUILD) && cau_ban_is_in_force(copy->ban) &&
+           copy->primary_changed;
+}
+
+static bool is_behind(const struct cau_copy *copy)
+{
+    return (copy->instance & CAU_INSTANCE_BEHIND) || copy->in_sync == CAU_FACT_BAD;
+}
+
+static bool is_measured_behind(const struct cau_copy *copy)
+{
+    return is_behind(copy) && !(copy->instance & CAU_INSTANCE_UNANSWERED);
+}
+
+/* A ban of the instance stops the copy again, even if its start was already under way. */
+static bool can_catch_up(const struct survey *survey, const struct cau_copy_record *record,
+                         const struct cau_copy *copy)
+{
+    return is_running(copy) && copy->online && !copy->suspended && survey->primaries.online > 0 &&
+           copy->ban != CAU_BAN_INSTANCE && record->ban != CAU_BAN_INSTANCE &&
+           !has_skipped_writes(survey, copy);
+}
+
+/* Without a measurement, the agent's score is the evidence. That can date from before the copy's
+ * stop until its monitor has run. */
+static bool is_in_sync(const struct survey *survey, const struct cau_copy_record *record,
+                       const struct cau_copy *copy)
+{
+    bool needs_score =
+        copy->in_sync != CAU_FACT_GOOD || has_protection(survey->copies, CAU_PROTECT_SCORE);
+    return can_catch_up(survey, record, copy) && !is_behind(copy) &&
+           (!needs_score || survey->now >= record->score_fresh_at);
+}
+
+/* Once the primary is lost, an agent may compare an outdated replica with the current ones. */
+static enum cau_copy_state state_in_election(const struct survey *survey,
+                                             const struct cau_copy *copy)
+{
+    if (!copy->in_service || survey->witness_rank == 0 || survey->primaries.online > 0) {
         return CAU_COPY_OUTDATED;
     }
-    if (!(copy->instance & CAU_INSTANCE_RUNNING)) {
-        bool left_behind =
-            copy->suspended && copy->note == CAU_COPY_LEFT_BEHIND && service->needs_primary;
-        return left_behind ? CAU_COPY_OUTDATED : CAU_COPY_UNKNOWN;
+    /* In a pair, the current replica is the former primary, of which no copy can be ahead. */
+    if (has_protection(survey->copies, CAU_PROTECT_VETO) &&
+        survey->copies->service->configured > 2) {
+        return CAU_COPY_CANDIDATE;
     }
-    bool lacks_source = primaries->listed == 0 && !copy->drained;
-    if (lacks_source || (copy->instance & CAU_INSTANCE_UNANSWERED)) {
-        return CAU_COPY_UNKNOWN;
-    }
-    return copy->instance & CAU_INSTANCE_BEHIND ? CAU_COPY_OUTDATED : CAU_COPY_CURRENT;
+    bool has_won = has_protection(survey->copies, CAU_PROTECT_ELECTION) &&
+                   survey->primaries.listed == 0 && copy->rank >= survey->witness_rank;
+    return has_won ? CAU_COPY_INTERRUPTED : CAU_COPY_OUTDATED;
 }
 
-/* A ban that the last view has called for counts from then on, although its write takes time. */
-static enum cau_ban current_ban(const struct cau_copy_record *record, const struct cau_copy *copy)
+/* Returns whether another copy may have been the primary since this one's drain. Only a ban rules
+ * that out, because a copy that does not run now may have run meanwhile. */
+static bool may_have_successor(const struct survey *survey, const struct cau_copy *copy)
 {
-    bool is_pending = copy->ban == CAU_BAN_NONE && cau_ban_is_in_force(record->ban);
-    return (enum cau_ban)(is_pending ? record->ban : copy->ban);
+    const struct cau_service *service = survey->copies->service;
+    uint32_t banned = 0;
+    for (uint32_t i = 0; i < survey->copies->count; i++) {
+        const struct cau_copy *other = &survey->copies->list[i];
+        banned += other != copy && cau_ban_is_in_force(other->ban);
+    }
+    return banned + 1 < service->configured ? service->needs_primary : survey->primaries.listed > 0;
 }
 
-/* A score can date from before the copy's stop until its monitor has run. A hold covers that time,
- * but a ban of promotion stands in for a hold that would be outweighed. */
-static void update_score_age(struct cau_copy_record *record, const struct cau_copy *copy,
-                             const struct cau_service *service, cau_msec now)
+static enum cau_copy_state state_of_replica(const struct survey *survey,
+                                            const struct cau_copy_record *record,
+                                            const struct cau_copy *copy)
 {
-    if (!service->score_proves_sync || current_ban(record, copy) != CAU_BAN_PROMOTION ||
-        !(copy->instance & CAU_INSTANCE_RUNNING)) {
+    bool has_primary = survey->primaries.online > 0;
+    if (record->state == CAU_COPY_CURRENT || is_in_sync(survey, record, copy)) {
+        return CAU_COPY_CURRENT; /* every replica looks disconnected while its primary stops */
+    }
+    if (record->state == CAU_COPY_OUTDATED) {
+        return state_in_election(survey, copy);
+    }
+    if (record->state == CAU_COPY_CANDIDATE) {
+        return has_primary ? CAU_COPY_OUTDATED : CAU_COPY_CANDIDATE;
+    }
+    if (!has_primary) {
+        return CAU_COPY_INTERRUPTED;
+    }
+    bool is_ordinary = record->state == CAU_COPY_UNSEEN && copy->ban == CAU_BAN_NONE;
+    return is_ordinary ? CAU_COPY_CURRENT : CAU_COPY_OUTDATED;
+}
+
+/* Returns whether a primary may have come and gone since the last view with quorum. */
+static bool was_blind(const struct survey *survey, const struct cau_copy_record *record)
+{
+    return record->blind_since != 0 && survey->now - record->blind_since > BRIEF_GAP_MS;
+}
+
+/* Returns whether the end of its standby would start a held copy that a primary has left behind. */
+static bool would_start_behind(const struct survey *survey, const struct cau_copy *copy)
+{
+    return copy->hold != CAU_HOLD_NONE && !copy->is_excluded &&
+           (copy->hold == CAU_HOLD_BESIDE_PRIMARY || survey->primaries.listed > 0);
+}
+
+static enum cau_copy_state state_of_stopped(const struct survey *survey,
+                                            const struct cau_copy_record *record,
+                                            const struct cau_copy *copy)
+{
+    if (is_spare(survey, copy)) {
+        return CAU_COPY_UNSEEN;
+    }
+    if (record->state == CAU_COPY_OUTDATED || record->state == CAU_COPY_CANDIDATE) {
+        return CAU_COPY_OUTDATED;
+    }
+    bool is_known = record->state != CAU_COPY_UNSEEN;
+    bool is_unwatched =
+        is_known ? was_blind(survey, record) : copy->is_dormant || would_start_behind(survey, copy);
+    if (is_unwatched && copy->suspended && may_have_successor(survey, copy)) {
+        return CAU_COPY_OUTDATED; /* nobody has watched who took over from it */
+    }
+    if (!is_known) {
+        return CAU_COPY_UNSEEN;
+    }
+    /* A successor may be promoted and lost between two views. A primary that is lost together with
+     * a replica has not outdated it. */
+    uint32_t successors = copy->suspended || record->outlived_primary ? survey->primaries.listed
+                                                                      : survey->primaries.online;
+    return successors > 0 || record->was_behind ? CAU_COPY_OUTDATED : CAU_COPY_INTERRUPTED;
+}
+
+/* A ban that is only waiting to be lifted does not outdate its copy again. */
+static void adopt_ban(struct cau_copy_record *record, const struct cau_copy *copy)
+{
+    bool is_being_lifted = record->state == CAU_COPY_CURRENT && !copy->suspended &&
+                           (is_running(copy) || is_primary(copy));
+    if (cau_ban_is_in_force(copy->ban) && !is_being_lifted) {
+        record->state = CAU_COPY_OUTDATED;
+    }
+}
+
+/* A replica may be promoted just as its drain begins. Beside another primary, a promotion is how a
+ * copy catches up. A copy that lagged has not caught up by winning an election, because its rivals
+ * may lag too. */
+static void note_promotion(struct cau_copy_record *record, const struct survey *survey,
+                           const struct cau_copy *copy)
+{
+    bool lacks_writes = record->state == CAU_COPY_OUTDATED ||
+                        (record->state != CAU_COPY_CURRENT && record->was_behind);
+    record->promoted_outdated |= lacks_writes && !copy->drained && survey->primaries.listed == 1 &&
+                                 !survey->copies->service->score_proves_sync;
+}
+
+static void update_state(struct cau_copy_record *record, const struct survey *survey,
+                         const struct cau_copy *copy)
+{
+    bool is_stopped = !is_running(copy) && !is_primary(copy);
+    if (was_blind(survey, record) && copy->suspended && !is_stopped &&
+        record->state != CAU_COPY_OUTDATED) {
+        record->state = CAU_COPY_UNSEEN;
+    }
+    adopt_ban(record, copy);
+    if (record->state == CAU_COPY_CANDIDATE && !survey->has_rival) {
+        record->state = CAU_COPY_OUTDATED; /* it would win unopposed */
+    }
+    if (record->state == CAU_COPY_CURRENT || !can_catch_up(survey, record, copy)) {
         record->score_fresh_at = 0;
     } else if (record->score_fresh_at == 0) {
-        record->score_fresh_at = now + service->monitor_ms;
+        record->score_fresh_at = survey->now + survey->copies->service->monitor_ms;
     }
-}
-
-/* Beside another primary, as with Galera, a promotion is how a copy catches up. */
-static void note_promotion(struct cau_copy_record *record, const struct cau_service *service,
-                           const struct primaries *primaries)
-{
-    record->promoted_outdated |=
-        record->state == CAU_COPY_OUTDATED && primaries->listed == 1 && !service->score_proves_sync;
-}
-
-/* A running copy does not become outdated by a measurement, because every replica looks
- * disconnected while its primary stops. */
-static void update_state(struct cau_copy_record *record, const struct cau_copy *copy,
-                         const struct cau_service *service, const struct primaries *primaries,
-                         cau_msec now)
-{
-    update_score_age(record, copy, service, now);
-    if (record->state == CAU_COPY_UNKNOWN) {
-        record->state = (uint8_t)infer_state(copy, service, primaries);
-    }
-    if (is_listed_as_primary(copy)) {
-        note_promotion(record, service, primaries);
+    if (is_primary(copy)) {
+        note_promotion(record, survey, copy);
         record->state = CAU_COPY_CURRENT;
-        record->was_replica = false; /* it may be promoted as its drain begins */
-    } else if (copy->instance & CAU_INSTANCE_RUNNING) {
-        /* A ban of the instance stops it again, even if its start was already under way. */
-        bool keeps_running = copy->online && current_ban(record, copy) != CAU_BAN_INSTANCE;
-        if (primaries->online > 0 && keeps_running && !(copy->instance & CAU_INSTANCE_BEHIND) &&
-            now >= record->score_fresh_at) {
-            record->state = CAU_COPY_CURRENT;
-        }
-    } else if (is_spare(copy, service)) {
-        record->state = CAU_COPY_UNKNOWN;
-        record->has_run = false;
-    } else if (record->state == CAU_COPY_CURRENT || copy->note != CAU_COPY_ABSENT) {
-        /* A replica may stop receiving as soon as its drain begins. After the drain of a primary,
-         * a successor may be promoted and lost between two views. */
-        bool was_drained = copy->suspended || record->stopped_by_run;
-        bool misses_writes =
-            was_drained ? record->was_replica || primaries->listed > 0 : primaries->online > 0;
-        record->state = misses_writes ? CAU_COPY_OUTDATED : record->state;
-    }
-    if (!copy->drained) {
-        record->was_replica = (copy->instance & CAU_INSTANCE_RUNNING) &&
-                              !is_listed_as_primary(copy) && primaries->online > 0;
-    }
-}
-
-/* Notes whether something other than its drain has outdated the copy. Call it after update_state.
- */
-static void update_drop_out(struct cau_copy_record *record, const struct cau_copy *copy)
-{
-    bool is_running = (copy->instance & CAU_INSTANCE_RUNNING) != 0;
-    if (record->state != CAU_COPY_OUTDATED) {
-        record->has_run |= is_running;
-        record->dropped_out = false;
-    } else if (copy->suspended) {
-        record->has_run = record->dropped_out = false;
+    } else if (is_running(copy)) {
+        record->state = (uint8_t)state_of_replica(survey, record, copy);
     } else {
-        record->dropped_out |= record->has_run && !is_running;
+        record->state = (uint8_t)state_of_stopped(survey, record, copy);
     }
+    if (is_running(copy) && (is_primary(copy) || survey->primaries.staying > 0)) {
+        record->was_behind = !is_primary(copy) && is_measured_behind(copy);
+    }
+    record->blind_since = 0;
+    record->outlived_primary =
+        !is_running(copy) && (record->outlived_primary || survey->primaries.listed == 0);
 }
 
-/* Returns the ban that an outdated copy needs. Any copy that becomes outdated during a run may owe
- * that to the run, whose writes delay the cluster's transitions. One that was outdated before is
- * left alone, unless the run has drained the latest copy, or its missing vote may have cost quorum.
- */
-static enum cau_ban choose_ban(const struct cau_copy_record *record, const struct cau_copy *copy,
-                               const struct cau_service *service, const struct primaries *primaries,
-                               bool in_switchover)
+/* ---- bans ---- */
+
+static bool must_stay_stopped(const struct survey *survey, const struct cau_copy *copy)
 {
-    const enum cau_ban ban = current_ban(record, copy);
-    if (primaries->staying > primaries->stranding) {
-        /* A former primary that returned before its successor was promoted got no hold. A ban of
-         * promotion stays, because what failed beside the last primary may fail beside this one. */
-        bool missed_hold = record->stopped_by_run && record->dropped_out && copy->in_service;
-        return missed_hold || ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+    if (has_protection(survey->copies, CAU_PROTECT_STOP)) {
+        return survey->primaries.staying == 0;
     }
-    if (ban == CAU_BAN_WAIVED) {
-        return CAU_BAN_WAIVED;
-    }
-    bool is_returning = record->stopped_by_run || record->lost_sight || copy->has_hold;
-    if (primaries->staying > 0) {
-        return is_returning || ban != CAU_BAN_NONE ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
-    }
-    if (record->outlived_quorum) {
-        return CAU_BAN_INSTANCE; /* this stops it, as no-quorum-policy=stop would have done */
-    }
-    /* Until the primary's node is fenced, Pacemaker tells a starting copy that there is a primary.
-     * The agent mariadb then does not wait for the other copies. */
-    if (service->waits_for_copies && primaries->listed == primaries->online) {
-        return ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
-    }
-    bool is_stopped = !(copy->instance & CAU_INSTANCE_RUNNING);
-    bool concerns_run = is_returning || record->dropped_out || in_switchover;
-    return is_stopped && concerns_run ? CAU_BAN_INSTANCE : ban;
+    /* Until the lost primary is fenced, a copy that runs alone would elect itself for good. */
+    bool is_stopping = copy->ban == CAU_BAN_INSTANCE && is_running(copy);
+    return has_protection(survey->copies, CAU_PROTECT_STOP_UNFENCED) && survey->witness_rank == 0 &&
+           survey->primaries.online == 0 && (survey->primaries.listed > 0 || is_stopping);
 }
 
-void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,
-                       uint32_t count, const struct cau_service *service, bool progress_omits_loss,
+static enum cau_ban choose_ban(const struct survey *survey, const struct cau_copy_record *record,
+                               const struct cau_copy *copy)
+{
+    if (copy->ban == CAU_BAN_WAIVED && record->state != CAU_COPY_CURRENT) {
+        return is_spare(survey, copy) ? CAU_BAN_NONE : CAU_BAN_WAIVED;
+    }
+    if (record->state != CAU_COPY_OUTDATED) {
+        return CAU_BAN_NONE;
+    }
+    if (has_skipped_writes(survey, copy)) {
+        return (enum cau_ban)copy->ban;
+    }
+    if (must_stay_stopped(survey, copy)) {
+        return CAU_BAN_INSTANCE;
+    }
+    return has_protection(survey->copies, CAU_PROTECT_BAN) ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+}
+
+static enum cau_ban_wait choose_wait(const struct survey *survey,
+                                     const struct cau_copy_record *record,
+                                     const struct cau_copy *copy)
+{
+    const struct cau_service *service = survey->copies->service;
+    if (record->state != CAU_COPY_OUTDATED) {
+        return CAU_BAN_WAIT_NONE;
+    }
+    if (survey->primaries.staying == 0 && !service->stopped && !service->demoted) {
+        return CAU_BAN_WAIT_PRIMARY;
+    }
+    if (!cau_ban_is_in_force(record->ban)) {
+        return CAU_BAN_WAIT_NONE;
+    }
+    if (has_skipped_writes(survey, copy)) {
+        return CAU_BAN_WAIT_REBUILD;
+    }
+    if (!can_catch_up(survey, record, copy)) {
+        bool will_start = !is_running(copy) && copy->in_service && !copy->is_dormant;
+        return will_start && survey->primaries.online > 0 ? CAU_BAN_WAIT_CATCH_UP
+                                                          : CAU_BAN_WAIT_NONE;
+    }
+    return is_measured_behind(copy) ? CAU_BAN_WAIT_CATCH_UP : CAU_BAN_WAIT_EVIDENCE;
+}
+
+/* Galera needs no ban, because it elects no primary until all of its members run. */
+static bool awaits_members(const struct survey *survey, const struct cau_copy *copy)
+{
+    const struct cau_service *service = survey->copies->service;
+    return !service->stateless && service->needs_primary && !service->demoted && is_running(copy) &&
+           survey->primaries.online == 0 && service->now.running < service->configured;
+}
+
+void cau_copies_update(struct cau_copy_record *records, const struct cau_copies *copies,
                        cau_msec now)
 {
-    if (!service->serves || service->configured < 2 || service->stateless) {
-        memset(records, 0, count * sizeof *records);
-        return;
+    struct survey survey = {.copies = copies, .primaries = count_primaries(copies), .now = now};
+    for (uint32_t i = 0; i < copies->count; i++) {
+        const struct cau_copy *copy = &copies->list[i];
+        if (records[i].state == CAU_COPY_CURRENT && is_running(copy) && !is_primary(copy) &&
+            copy->in_service && copy->rank >= survey.witness_rank) {
+            survey.witness_rank = copy->rank + 1;
+        }
+        survey.has_rival |= copy->in_service && (records[i].state == CAU_COPY_CURRENT ||
+                                                 records[i].state == CAU_COPY_INTERRUPTED);
     }
-    const struct primaries primaries = count_primaries(copies, count);
-    bool in_switchover = false, is_loss_noted = false, hold_has_lapsed = false;
-    for (uint32_t i = 0; i < count; i++) {
-        bool is_running = (copies[i].instance & CAU_INSTANCE_RUNNING) != 0;
-        update_state(&records[i], &copies[i], service, &primaries, now);
-        update_drop_out(&records[i], &copies[i]);
-        records[i].stopped_by_run =
-            copies[i].suspended || (records[i].stopped_by_run && !is_running);
-        records[i].lost_sight &= !is_running;
-        records[i].outlived_quorum &= is_running && primaries.online == 0;
-        is_loss_noted |= records[i].promoted_outdated;
-        bool is_primary = (copies[i].instance & CAU_INSTANCE_PROMOTED) != 0;
-        hold_has_lapsed |= is_primary && copies[i].left_while_held;
-        in_switchover |= copies[i].drained && records[i].state == CAU_COPY_CURRENT;
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        bool outdated = records[i].state == CAU_COPY_OUTDATED;
-        records[i].ban = outdated ? (uint8_t)choose_ban(&records[i], &copies[i], service,
-                                                        &primaries, in_switchover)
-                                  : CAU_BAN_NONE;
-        records[i].awaits_primary =
-            outdated && primaries.staying == 0 && !service->stopped && !service->demoted;
-        records[i].needs_hold = outdated && primaries.staying > 0 && copies[i].ban != CAU_BAN_NONE;
-        records[i].promotion_waits =
-            copies[i].ban == CAU_BAN_PROMOTION && copies[i].in_service && primaries.staying > 0;
-        records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);
-        /* A lapsed hold protects nothing, and would make the next run suspect a loss. */
-        bool renews_hold = outdated && copies[i].unconfirmed && hold_has_lapsed && !is_loss_noted;
-        bool is_unheld = records[i].dropped_out && !copies[i].has_hold;
-        records[i].lacks_hold = (is_unheld || renews_hold) && primaries.staying > 0;
-        records[i].held_for_failure =
-            records[i].lacks_hold ||
-            (records[i].held_for_failure && copies[i].has_hold && !copies[i].suspended);
-        /* A later run cannot tell whether a copy has caught up before its promotion. It must not
-         * suspect a loss from one that no run has stopped. */
-        bool is_current = records[i].state == CAU_COPY_CURRENT;
-        records[i].keeps_hold = is_loss_noted && progress_omits_loss && copies[i].unconfirmed;
-        records[i].is_confirmed =
-            !records[i].keeps_hold &&
-            (is_current || is_loss_noted || (records[i].dropped_out && !records[i].stopped_by_run));
-        records[i].hold_is_stale =
-            copies[i].has_hold &&
-            (records[i].held_for_failure ? is_current || is_spare(&copies[i], service)
-                                         : is_current && in_switchover && primaries.staying == 0);
+    for (uint32_t i = 0; i < copies->count; i++) {
+        const struct cau_copy *copy = &copies->list[i];
+        struct cau_copy_record *record = &records[i];
+        if (is_protected(copies->service)) {
+            update_state(record, &survey, copy);
+            record->ban = (uint8_t)choose_ban(&survey, record, copy);
+            record->wait = (uint8_t)choose_wait(&survey, record, copy);
+        } else {
+            memset(record, 0, sizeof *record);
+            record->wait = awaits_members(&survey, copy) ? CAU_BAN_WAIT_PRIMARY : CAU_BAN_WAIT_NONE;
+        }
+        record->ban_is_due =
+            record->ban != copy->ban || (copy->ban_is_legacy && record->ban != CAU_BAN_WAIVED);
+        assert(!is_primary(copy) || record->ban == CAU_BAN_NONE);
+        assert(!cau_ban_is_in_force(record->ban) || record->state == CAU_COPY_OUTDATED);
     }
 }
 
-void cau_copies_check_promotion(struct cau_copy_record *records, const struct cau_copy *copies,
-                                uint32_t count, const struct cau_service *service)
+void cau_copies_check_promotion(struct cau_copy_record *records, const struct cau_copies *copies)
 {
-    const struct primaries primaries = count_primaries(copies, count);
-    for (uint32_t i = 0; i < count; i++) {
-        if (copies[i].online && is_listed_as_primary(&copies[i])) {
-            note_promotion(&records[i], service, &primaries);
+    const struct survey survey = {.copies = copies, .primaries = count_primaries(copies)};
+    for (uint32_t i = 0; i < copies->count; i++) {
+        if (copies->list[i].online && is_primary(&copies->list[i])) {
+            note_promotion(&records[i], &survey, &copies->list[i]);
         }
     }
 }
 
-void cau_copy_lose_sight(struct cau_copy_record *record, bool lacks_quorum)
+void cau_copy_lose_sight(struct cau_copy_record *record, cau_msec now)
 {
-    record->lost_sight = record->state == CAU_COPY_OUTDATED;
-    record->outlived_quorum |= record->lost_sight && lacks_quorum;
-    if (record->state == CAU_COPY_CURRENT) {
-        record->state = CAU_COPY_UNKNOWN;
-    }
+    record->blind_since = record->blind_since != 0 ? record->blind_since : now;
 }
 
-enum cau_copy_note cau_copy_note_of(const struct cau_copy_record *record,
-                                    const struct cau_service *service, uint8_t instance)
-{
-    uint32_t own = (instance & CAU_INSTANCE_RUNNING) != 0;
-    if (service->stateless || (record->state == CAU_COPY_UNKNOWN && own == 0)) {
-        return CAU_COPY_ABSENT;
-    }
-    /* A passive site of Booth has copies, but nothing that could take a write. */
-    bool has_primary = service->now.promoted + service->planned.promoted > 0 || service->electing;
-    bool is_alone = service->now.running <= own || !has_primary;
-    return record->state != CAU_COPY_OUTDATED && is_alone ? CAU_COPY_ALONE : CAU_COPY_LEFT_BEHIND;
-}
+/* ---- facts ---- */
 
 void cau_facts_add_copy(struct cau_node_facts *facts, uint32_t service,
                         const struct cau_copy_record *record)
 {
-    if (record->awaits_primary && facts->awaits_primary == 0) {
+    /* A ban is written before another is lifted. */
+    if (record->ban_is_due && !cau_ban_is_in_force(facts->ban_wanted)) {
+        facts->ban_due = service;
+        facts->ban_wanted = record->ban;
+    }
+    if (cau_ban_is_in_force(record->ban) &&
+        (facts->banned_copy == 0 || record->wait > facts->ban_wait)) {
+        facts->banned_copy = service;
+        facts->ban_wait = record->wait;
+        facts->ban_review_at = record->wait == CAU_BAN_WAIT_EVIDENCE ? record->score_fresh_at : 0;
+    }
+    if (record->wait == CAU_BAN_WAIT_PRIMARY && facts->awaits_primary == 0) {
         facts->awaits_primary = service;
     }
     if (record->promoted_outdated && facts->promoted_outdated == 0) {
         facts->promoted_outdated = service;
-    }
-    facts->promotion_waits |= record->promotion_waits;
-    /* The node's note lacks a copy that an earlier run or a failure has stopped. */
-    if (record->is_held && facts->service_monitored == 0) {
-        facts->service_monitored = service;
-        facts->still_behind |= record->state == CAU_COPY_OUTDATED;
     }
 }

@@ -1,105 +1,103 @@
-/* Tracks which copies of a database have missed writes, and keeps them from replacing the primary
- * [SPEC 9.24, 9.25].
+/* Decides which copies of a database are banned from promotion [SPEC 9.24, 9.25].
  *
- * A copy is what one node has of a promotable service, running or not. Nothing can be measured once
- * the primary is gone, so a coordinator keeps a record of each copy, and updates it from every view
- * that has quorum. The records are not stored, but a hold shows whether its copy was seen to catch
- * up. A new coordinator starts from what the cluster shows, and takes a copy for outdated if it
- * cannot tell. */
+ * A copy is what one node has of a promotable service, running or not. Its ban is a constraint in
+ * the cluster, which Pacemaker enforces without a coordinator. The ban is also the record that the
+ * copy is outdated, so a new coordinator needs nothing from its predecessor.
+ *
+ *     any state    -> CURRENT      it is a primary, or there is evidence that it is in sync
+ *     CURRENT      -> INTERRUPTED  it stops
+ *     INTERRUPTED  -> OUTDATED     another copy is the primary
+ *     any state    -> OUTDATED     a drain has banned it
+ *
+ * A backend describes the copies, passes the records on as facts, and writes what CAU_ACT_SUSPEND
+ * and CAU_ACT_BAN ask for. */
 #ifndef CAU_SERVICES_COPIES_H
 #define CAU_SERVICES_COPIES_H
 
 #include "core/services/services.h"
 
-/* The constraint that keeps an outdated copy from being promoted. */
-enum cau_ban {
-    CAU_BAN_NONE,
-    /* Without a primary, it must not even start: the agent mysql would forget what it lacks. */
-    CAU_BAN_INSTANCE,
-    CAU_BAN_PROMOTION, /* it may catch up, but a hold would not keep the primary in place */
-    CAU_BAN_WAIVED,    /* a person has accepted the loss of writes */
-};
-
-static inline bool cau_ban_is_in_force(uint8_t ban)
-{
-    return ban == CAU_BAN_INSTANCE || ban == CAU_BAN_PROMOTION;
-}
-
-/* What is known of a copy that does not run, mostly from the note of its node's drain. */
-enum cau_copy_note {
-    CAU_COPY_ABSENT, /* nothing shows that the node has one */
-    CAU_COPY_ALONE,  /* no other copy ran that could have gone on taking writes */
-    CAU_COPY_LEFT_BEHIND,
+/* A copy is held back if it was stopped when its node's standby began, and could start when that
+ * ends. The drain's note records this, because a standby hides why a copy does not run. */
+enum cau_hold {
+    CAU_HOLD_NONE,
+    CAU_HOLD_WITHOUT_PRIMARY, /* it may have the newest data */
+    CAU_HOLD_BESIDE_PRIMARY,  /* or beside a lost node that may have had one */
 };
 
 /* What a view shows of one copy. */
 struct cau_copy {
-    uint8_t instance;      /* enum cau_instance; on an unclean node, the last that was known */
-    uint8_t ban;           /* enum cau_ban */
-    uint8_t note;          /* enum cau_copy_note */
-    bool online;           /* its node is a clean member */
-    bool in_service;       /* that, and it is in nobody's standby */
-    bool suspended;        /* by a run of Caucus */
-    bool drained;          /* that, and its services have to leave */
-    bool noted;            /* this run has drained its node */
-    bool has_hold;         /* the primary is held for it [SPEC 9.12] */
-    bool unconfirmed;      /* that hold records that nobody has seen it catch up [SPEC 9.25] */
-    bool left_while_held;  /* its node has left the cluster since it was held for such a copy */
-    bool will_be_demoted;  /* it is promoted, but the scheduler is about to end that */
-    bool strands_follower; /* it is promoted, but a service that goes with it cannot run there */
+    uint32_t rank;    /* cau_replica_rank() of its score, or 0 if it has no usable one */
+    uint8_t instance; /* enum cau_instance; on an unclean node, the last that was known */
+    uint8_t ban;      /* enum cau_ban */
+    uint8_t in_sync;  /* enum cau_fact, by a measurement of its replication or storage */
+    bool online;      /* its node is a clean member */
+    bool in_service;  /* that, and it is in nobody's standby */
+    bool suspended;   /* by a run of Caucus */
+    bool drained;     /* that, and its services have to leave */
 
-    /* Its monitor has failed after its promotion, and it is not demoted yet. `instance` is 0. */
-    bool failed_as_primary;
+    /* It does not run, but its node has one: a drain has stopped it, or a failure or the node's
+     * absence keeps it from running. */
+    bool is_dormant;
+    bool is_excluded;       /* an administrator has banned the service from its node */
+    uint8_t hold;           /* enum cau_hold, from the drain's note, while it is suspended */
+    bool is_planned;        /* the scheduler places an instance on its node */
+    bool will_be_demoted;   /* it is promoted, but the scheduler is about to end that */
+    bool strands_follower;  /* it is promoted, but a service that goes with it cannot run there */
+    bool failed_as_primary; /* its monitor has failed, and it is not demoted yet; `instance` is 0 */
+    bool primary_changed;   /* some copy has been promoted since its ban was written */
+    bool ban_is_legacy;     /* an earlier release wrote it, in another form */
 };
 
-enum cau_copy_state { CAU_COPY_UNKNOWN, CAU_COPY_CURRENT, CAU_COPY_OUTDATED };
+enum cau_copy_state {
+    CAU_COPY_UNSEEN, /* it has not run in this coordinator's sight */
+    CAU_COPY_CURRENT,
+    CAU_COPY_INTERRUPTED, /* it has stopped, or has no primary, and has missed no write so far */
+    CAU_COPY_CANDIDATE,   /* outdated, but unbanned while its agent compares it with the others */
+    CAU_COPY_OUTDATED,
+};
 
 /* What a coordinator has concluded about one copy. It starts as all zero. Records are compared as
  * bytes, so it must have no padding. */
 struct cau_copy_record {
-    /* It runs under a ban of promotion, and its score counts from this time; or 0. */
-    cau_msec score_fresh_at;
-    uint8_t state;       /* enum cau_copy_state */
-    uint8_t ban;         /* enum cau_ban: what it needs. No standby may end while it has another. */
-    bool needs_hold;     /* before its present ban is eased to that */
-    bool awaits_primary; /* it is outdated, and has nothing to catch up with */
-    bool promotion_waits;   /* it can catch up, and is banned from promotion until then */
-    bool promoted_outdated; /* at some time */
-    bool is_held;           /* the primary is held for it, or has to be when its standby ends */
-    bool hold_is_stale;     /* it is current or gone, and no resume will release its hold */
-    bool stopped_by_run;    /* and it has not run since */
-    bool lost_sight;        /* while it was outdated, and it has not run since */
-    bool outlived_quorum;   /* it was outdated at a loss of quorum, and runs without a primary */
-    bool is_confirmed;      /* its hold must record that no loss is left to report */
-    bool has_run;           /* seen running while not outdated, and not drained or spare since */
-    bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
-    bool lacks_hold;        /* that, and there is a primary that it could displace */
-    bool held_for_failure;  /* it has, or is about to get, that hold */
-    bool was_replica;       /* of a primary, in the last view before its drain */
-    bool keeps_hold;        /* that is the only evidence of a loss until the progress has it */
-    uint8_t reserved[6];
+    cau_msec score_fresh_at; /* it has then run beside a primary for a monitor interval; or 0 */
+    cau_msec blind_since;    /* no view has had quorum since then; or 0 */
+    uint8_t state;           /* enum cau_copy_state */
+    uint8_t ban;             /* enum cau_ban: the one that it needs */
+    uint8_t wait;            /* enum cau_ban_wait */
+    bool ban_is_due;         /* the cluster has another one */
+    bool promoted_outdated;  /* at some time */
+    bool was_behind;         /* when it last ran beside a primary */
+    bool outlived_primary;   /* it has been stopped while no primary was listed */
+    uint8_t reserved[1];
 };
 
-/* Updates the records of all `count` copies of a service from a view that has quorum.
- * `progress_omits_loss` is the result of cau_progress_omits_loss for that view. */
-void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,
-                       uint32_t count, const struct cau_service *service, bool progress_omits_loss,
+/* All copies of one service. */
+struct cau_copies {
+    const struct cau_service *service;
+    const struct cau_copy *list;
+    uint32_t count;
+};
+
+/* Returns whether the write that begins the standby of copy `drained` must ban the promotion of
+ * copy `index`. `arrives`: the drain will start an instance on that copy's node. */
+bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint32_t index,
+                         bool arrives);
+
+/* Returns what the write that begins the standby of copy `drained` must note about it. */
+enum cau_hold cau_drain_holds_copy(const struct cau_copies *copies, uint32_t drained);
+
+/* Updates the records, one for each copy, from a view that has quorum. */
+void cau_copies_update(struct cau_copy_record *records, const struct cau_copies *copies,
                        cau_msec now);
 
 /* Call this instead for a view without quorum. It only notes the promotion of an outdated copy,
  * which no-quorum-policy=ignore allows there. */
-void cau_copies_check_promotion(struct cau_copy_record *records, const struct cau_copy *copies,
-                                uint32_t count, const struct cau_service *service);
+void cau_copies_check_promotion(struct cau_copy_record *records, const struct cau_copies *copies);
 
-/* Call this while no view has quorum, since a primary may come and go meanwhile. `lacks_quorum` is
- * true if a member has answered, but without quorum. */
-void cau_copy_lose_sight(struct cau_copy_record *record, bool lacks_quorum);
+/* Call this while no view has quorum, since a primary may come and go meanwhile. */
+void cau_copy_lose_sight(struct cau_copy_record *record, cau_msec now);
 
-/* Returns what a drain records of the copy on its node. */
-enum cau_copy_note cau_copy_note_of(const struct cau_copy_record *record,
-                                    const struct cau_service *service, uint8_t instance);
-
-/* Adds a copy to the facts of its node, after those of the node's note. */
+/* Adds a copy to the facts of its node, before those of the node's note. */
 void cau_facts_add_copy(struct cau_node_facts *facts, uint32_t service,
                         const struct cau_copy_record *record);
 

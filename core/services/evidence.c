@@ -16,6 +16,12 @@ bool cau_mark_is_about(uint8_t why, uint32_t mark_service, uint32_t service)
             cau_mark_names_culprit(why) || !cau_mark_names_cause(why));
 }
 
+bool cau_mark_lists_failure(uint8_t why, uint32_t mark_service, const struct cau_service *service)
+{
+    return !cau_mark_is_about(why, mark_service, service->id) &&
+           !(why == CAU_WHY_UNCHECKED && service->needs_primary);
+}
+
 enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t own,
                                       const struct cau_failures *failures, cau_msec now)
 {
@@ -35,10 +41,11 @@ void cau_evidence_begin(struct cau_node_facts *facts)
     facts->evidence_service = 0;
 }
 
-bool cau_note_lacks_score(const struct cau_service *service, const struct cau_service_note *note)
+bool cau_note_lacks_score(const struct cau_service *service, const struct cau_service_note *note,
+                          uint8_t present)
 {
-    uint8_t own = note->own & (uint8_t)~CAU_INSTANCE_BEHIND;
-    return cau_instance_level(service, own) == CAU_HOST_RUNNING;
+    uint8_t own = note != NULL ? note->own : present | CAU_INSTANCE_RUNNING;
+    return cau_instance_level(service, own & (uint8_t)~CAU_INSTANCE_BEHIND) == CAU_HOST_RUNNING;
 }
 
 /* Does the node run a replica that is behind, or lacks a score that it should have? */

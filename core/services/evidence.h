@@ -18,12 +18,18 @@ struct cau_service_evidence {
 
 /* Was the node's instance a replica without a promotion score before its drain? Such a replica may
  * never lead, so it needs no score to count as repaired. A backend lists these services when it
- * first stores a mark; a later note may already show the harm of the update. */
-bool cau_note_lacks_score(const struct cau_service *service, const struct cau_service_note *note);
+ * first stores a mark; a later note may already show the harm of the update. A node that was not
+ * drained has no note. Its replica then needs a score only if its `present` state has one. */
+bool cau_note_lacks_score(const struct cau_service *service, const struct cau_service_note *note,
+                          uint8_t present);
 
-/* Does a mark with this reason and service require that `service` runs on its node? A backend that
- * stores a mark lists in it every other service that has failed there since the node's drain. */
+/* Does a mark with this reason and service require that `service` runs on its node? */
 bool cau_mark_is_about(uint8_t why, uint32_t mark_service, uint32_t service);
+
+/* Does a mark that is being stored list this service, which has failed on its node since the
+ * drain? It lists all but its own. An unchecked replica may have failed for want of a primary,
+ * so that is left to the next run. */
+bool cau_mark_lists_failure(uint8_t why, uint32_t mark_service, const struct cau_service *service);
 
 /* Returns the failure on record that still counts against a service on a node: none, if it has
  * not failed since an earlier night, and runs there or has moved. */

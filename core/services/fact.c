@@ -20,6 +20,7 @@ uint8_t cau_capability_reason(enum cau_capability capability)
         [CAU_CAN_READ_SBD] = CAU_WHY_SBD_DISK_LOST,
         [CAU_CAN_FENCE] = CAU_WHY_FENCING_FAILED,
         [CAU_CAN_USE_QDEVICE] = CAU_WHY_QDEVICE_NOT_VOTING,
+        [CAU_CAN_USE_LINKS] = CAU_WHY_LINK_LOST,
         [CAU_CAN_RUN_UNITS] = CAU_WHY_UNIT_INACTIVE,
         [CAU_CAN_HOST] = CAU_WHY_CANNOT_HOST,
         [CAU_CAN_RUN_DAEMONS] = CAU_WHY_DAEMON_FAILED,

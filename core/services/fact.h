@@ -20,6 +20,7 @@ enum cau_capability {
     CAU_CAN_READ_SBD,
     CAU_CAN_FENCE,
     CAU_CAN_USE_QDEVICE,
+    CAU_CAN_USE_LINKS,
     CAU_CAN_RUN_UNITS,
     CAU_CAN_HOST,
     CAU_CAN_RUN_DAEMONS, /* it has a fact of its own, which counts only after an update */

@@ -121,5 +121,6 @@ void cau_facts_add_stranded(struct cau_node_facts *facts, const struct cau_servi
     /* A stopped instance often has no score, so it is enough that the service would run at all. */
     bool helps = cau_service_is_up(service, with_node) ||
                  (with_node->running > 0 && service->now.running == 0);
-    set_fact(&facts->service_waiting, helps, service);
+    /* An outdated copy would not be promoted [SPEC 9.24]. */
+    set_fact(&facts->service_waiting, helps && facts->awaits_primary != service->id, service);
 }

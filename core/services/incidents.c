@@ -1,6 +1,8 @@
 /* Changes the store of incidents. See incidents.h. */
 #include "core/services/incidents.h"
 
+#include "core/services/evidence.h"
+
 #include <assert.h>
 #include <string.h>
 
@@ -55,6 +57,18 @@ static void restore_cause(const struct cau_incidents *store, uint32_t node)
     }
 }
 
+/* Returns whether the evidence that a mark of cause `proven` needs also shows that the service of
+ * `other` works. A mark may name a service that need not run on its node, as that for CannotHost
+ * does. */
+static bool proves_service(const struct cau_cause *proven, const struct cau_cause *other)
+{
+    bool may_have_moved =
+        proven->why == CAU_WHY_SERVICE_NOT_RECOVERED && other->why == CAU_WHY_SERVICE_FAILED;
+    return other->service != 0 && cau_mark_is_about(proven->why, proven->service, other->service) &&
+           !may_have_moved && (proven->by_monitor || !other->by_monitor) &&
+           (proven->promotion || !other->promotion);
+}
+
 /* The node works with its installed suspects. If the incident's service runs there, that holds for
  * every node, except those that have failed for something else, or on which a person has undone
  * the suspect [SPEC 10.4, 10.5]. */
@@ -68,11 +82,11 @@ static void acquit(const struct cau_incidents *store, uint32_t node)
             continue;
         }
         struct cau_incident *incident = cau_incident_of(store, update);
-        bool is_general = proven->service != 0 && proven->service == incident->cause.service;
+        bool is_general = proves_service(proven, &incident->cause);
         incident->narrowed |= proven->why == CAU_WHY_UNCHECKED;
         for (uint32_t other = 0; other < store->node_count; other++) {
             const struct cau_cause *cause = &store->marks[other].cause;
-            bool is_alike = !cau_mark_names_cause(cause->why) || cause->service == proven->service;
+            bool is_alike = !cau_mark_names_cause(cause->why) || proves_service(proven, cause);
             if (other == node ||
                 (is_general && is_alike && !is_rejected_on(store, other, update))) {
                 cau_incidents_release(store, other, update);
@@ -262,19 +276,38 @@ void cau_incidents_on_install(const struct cau_incidents *store, uint32_t node, 
 }
 
 void cau_incidents_on_scan(const struct cau_incidents *store, uint32_t node, uint32_t update,
-                           bool offered)
+                           bool offered, bool installed)
 {
-    if (offered || cau_suspect_state(store, node, update) == CAU_SUSPECT_UNDONE) {
-        cau_incidents_set_state(store, node, update,
-                                offered ? CAU_SUSPECT_UNDONE : CAU_SUSPECT_WITHDRAWN);
+    if (offered && !installed) {
+        cau_incidents_set_state(store, node, update, CAU_SUSPECT_UNDONE);
+    } else if (offered && store->marks[node].undo_begun) {
+        /* Otherwise the upgrade was interrupted, and the node may finish it. */
+        cau_incidents_set_state(store, node, update, CAU_SUSPECT_UNDOING);
+    } else if (!installed && cau_suspect_state(store, node, update) == CAU_SUSPECT_UNDONE) {
+        cau_incidents_set_state(store, node, update, CAU_SUSPECT_WITHDRAWN);
     }
 }
 
-void cau_incidents_on_unfinished(const struct cau_incidents *store, uint32_t node, uint32_t update)
+void cau_incidents_on_use(const struct cau_incidents *store, const struct cau_incident *incident,
+                          uint32_t update, struct cau_update_use use)
 {
-    /* Otherwise the upgrade was interrupted, and the node may finish it. */
-    if (store->marks[node].undo_begun) {
-        cau_incidents_set_state(store, node, update, CAU_SUSPECT_UNDOING);
+    bool fits =
+        incident->cause.why == CAU_WHY_INSTALL_UNFINISHED
+            ? use.unfinished
+            : use.by_service || (use.kernel && incident->cause.why == CAU_WHY_KERNEL_FAILED);
+    store->suspects[update].used |= fits && cau_incident_of(store, update) == incident;
+}
+
+void cau_incidents_keep(const struct cau_incidents *store, const struct cau_keep *keep,
+                        const struct cau_guid *own_run)
+{
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        const struct cau_incident *incident = cau_incident_of(store, update);
+        bool releases = incident != NULL && cau_keep_releases(store, keep, update) &&
+                        (own_run == NULL || !cau_guid_equal(incident->run, *own_run));
+        for (uint32_t node = 0; releases && node < store->node_count; node++) {
+            cau_incidents_release(store, node, update);
+        }
     }
 }
 

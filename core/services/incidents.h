@@ -89,13 +89,22 @@ void cau_incidents_set_state(const struct cau_incidents *store, uint32_t node, u
 /* Records that a run has installed a suspect. */
 void cau_incidents_on_install(const struct cau_incidents *store, uint32_t node, uint32_t update);
 
-/* Records that a scan of the node has offered the suspect, which is therefore not installed, or has
- * found it in no repository. That a scan does not offer it proves nothing [SPEC 10.4]. */
+/* Records that a scan of the node has offered the suspect, or has found it in no repository. That a
+ * scan does not offer it proves nothing [SPEC 10.4]. A suspect is both offered and `installed`
+ * while a change of its package is unfinished. */
 void cau_incidents_on_scan(const struct cau_incidents *store, uint32_t node, uint32_t update,
-                           bool offered);
+                           bool offered, bool installed);
 
-/* Records that a suspect is offered to a node on which a change of its package is unfinished. */
-void cau_incidents_on_unfinished(const struct cau_incidents *store, uint32_t node, uint32_t update);
+/* How an update is related to what has failed on a node. */
+struct cau_update_use {
+    bool by_service; /* the incident's service uses it */
+    bool unfinished; /* its installation has failed there */
+    bool kernel;
+};
+
+/* Makes a suspect of the incident a likely culprit if it fits the cause [SPEC 10.1]. */
+void cau_incidents_on_use(const struct cau_incidents *store, const struct cau_incident *incident,
+                          uint32_t update, struct cau_update_use use);
 
 /* Records the latest failure of the marked service on a node. If that has happened with an
  * incident's suspects after they were blamed, it ends the doubt [SPEC 10.9]. */
@@ -103,6 +112,18 @@ void cau_incidents_on_failure(const struct cau_incidents *store, uint32_t node, 
 
 /* Removes a suspect from the mark of a node. */
 void cau_incidents_release(const struct cau_incidents *store, uint32_t node, uint32_t update);
+
+/* The option keep_suspects [SPEC 10.5]. Only the backend knows the names of an update. */
+struct cau_keep {
+    char *const *names;
+    uint32_t count;
+    bool (*has_name)(const void *ctx, uint32_t update, const char *name);
+    const void *ctx;
+};
+
+/* Releases each suspect that cau_keep_releases() accepts, except those of `own_run` (or NULL). */
+void cau_incidents_keep(const struct cau_incidents *store, const struct cau_keep *keep,
+                        const struct cau_guid *own_run);
 
 /* Ends the incidents without suspects, and asserts that the store is legal. Call it after changes;
  * it moves the incidents. */
@@ -129,6 +150,22 @@ bool cau_suspect_is_likely(const struct cau_incidents *store, uint32_t update);
 
 /* Would a later version of the update be a fix for this node? */
 bool cau_suspect_wants_fix(const struct cau_incidents *store, uint32_t node, uint32_t update);
+
+/* Returns a name that no suspect has, or NULL. With such a name, nothing is released. */
+const char *cau_keep_find_unknown(const struct cau_incidents *store, const struct cau_keep *keep);
+bool cau_keep_releases(const struct cau_incidents *store, const struct cau_keep *keep,
+                       uint32_t update);
+
+/* Must a rollback undo the run that installed this update on the node? It must if that is a suspect
+ * which is installed, or which undoing such a suspect would restore [SPEC 10.6]. `successor`
+ * returns the update that has replaced one on the node, or update_count. */
+bool cau_suspect_needs_undo(const struct cau_incidents *store, uint32_t node, uint32_t update,
+                            uint32_t (*successor)(const void *ctx, uint32_t update),
+                            const void *ctx);
+
+/* If not, and a run that has only restarted the node marks it, the suspects are the updates of the
+ * last run that installed any. */
+bool cau_mark_has_suspects(const struct cau_incidents *store, uint32_t node);
 
 enum cau_suspects cau_mark_summarize(const struct cau_incidents *store, uint32_t node);
 /* Has a rollback undone the node's suspects, or those that it could with no failure since? */

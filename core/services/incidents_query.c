@@ -25,6 +25,56 @@ bool cau_suspect_wants_fix(const struct cau_incidents *store, uint32_t node, uin
            cau_suspect_is_likely(store, update);
 }
 
+const char *cau_keep_find_unknown(const struct cau_incidents *store, const struct cau_keep *keep)
+{
+    for (uint32_t i = 0; i < keep->count; i++) {
+        bool found = false;
+        for (uint32_t update = 0; !found && update < store->update_count; update++) {
+            found = cau_incident_of(store, update) != NULL &&
+                    keep->has_name(keep->ctx, update, keep->names[i]);
+        }
+        if (!found) {
+            return keep->names[i];
+        }
+    }
+    return NULL;
+}
+
+bool cau_keep_releases(const struct cau_incidents *store, const struct cau_keep *keep,
+                       uint32_t update)
+{
+    for (uint32_t i = 0; i < keep->count; i++) {
+        if (keep->has_name(keep->ctx, update, keep->names[i])) {
+            return false;
+        }
+    }
+    return keep->count > 0 && cau_keep_find_unknown(store, keep) == NULL;
+}
+
+bool cau_suspect_needs_undo(const struct cau_incidents *store, uint32_t node, uint32_t update,
+                            uint32_t (*successor)(const void *ctx, uint32_t update),
+                            const void *ctx)
+{
+    /* The count ends the search if damaged records form a circle. */
+    for (uint32_t i = 0; i < store->update_count && update < store->update_count; i++) {
+        enum cau_suspect_state state = cau_suspect_state(store, node, update);
+        if (state < CAU_SUSPECT_UNDONE) {
+            return state >= CAU_SUSPECT_INSTALLED;
+        }
+        update = successor(ctx, update);
+    }
+    return false;
+}
+
+bool cau_mark_has_suspects(const struct cau_incidents *store, uint32_t node)
+{
+    bool has = store->marks[node].unknown;
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        has |= cau_suspect_state(store, node, update) != CAU_SUSPECT_NONE;
+    }
+    return has;
+}
+
 enum cau_suspects cau_mark_summarize(const struct cau_incidents *store, uint32_t node)
 {
     const struct cau_mark *mark = &store->marks[node];

@@ -22,7 +22,7 @@ struct cau_service_note cau_note_begin(const struct cau_service *service, uint8_
         CAU_INSTANCE_UNANSWERED) { /* that is no proof that it was broken before [SPEC 9.10] */
         own &= (uint8_t) ~(CAU_INSTANCE_BEHIND | CAU_INSTANCE_UNANSWERED);
     }
-    return (struct cau_service_note){counts, own};
+    return (struct cau_service_note){counts, own & (uint8_t)~CAU_INSTANCE_BANNED};
 }
 
 /* The last instance always counts: it has to move, not to stop. */

@@ -5,6 +5,14 @@
  * break a replica on a node that was not drained. */
 #include "core/services/services.h"
 
+bool cau_failback_returns(enum cau_failback mode, enum cau_failback policy, bool with_primary)
+{
+    if ((mode == CAU_FAILBACK_LATER ? policy : mode) == CAU_FAILBACK_IMMEDIATE) {
+        return true;
+    }
+    return (mode == CAU_FAILBACK_KEEP_PROMOTED || mode == CAU_FAILBACK_LATER) && !with_primary;
+}
+
 /* Has the peer fallen below `level` because it is out, or in a later turn that must restore it? */
 static bool is_excused(const struct cau_peer *peer, enum cau_host_level level)
 {
@@ -40,6 +48,9 @@ static bool is_own_replica_worse(const struct cau_service *service,
     }
     if (own & CAU_INSTANCE_BEHIND) {
         return !(note->own & CAU_INSTANCE_BEHIND);
+    }
+    if (cau_instance_awaits_lift(service, own)) {
+        return true;
     }
     /* It lacks only a score. */
     return cau_instance_level(service, note->own) == CAU_HOST_READY && !service->scores_one_replica;
@@ -77,8 +88,9 @@ void cau_recovery_judge(struct cau_recovery *ret, const struct cau_service *serv
         ret->own_worse = is_own_replica_worse(service, note, own);
         ret->lacks_replicas = now.ready < expected.ready || ret->own_worse;
         ret->own_unknown = !service->promotable && (own & CAU_INSTANCE_UNANSWERED);
-        ret->still_behind =
-            service->promotable && !ret->lacks_replicas && !cau_hold_may_end(own, false);
+        ret->still_behind = service->promotable && !ret->lacks_replicas &&
+                            cau_instance_level(service, own) == CAU_HOST_RUNNING &&
+                            (own & CAU_INSTANCE_BEHIND);
     }
     ret->expected = expected;
     ret->down =

@@ -17,6 +17,7 @@ enum cau_instance {
     CAU_INSTANCE_ASYNC = 16,      /* its primary would not accept it as a synchronous standby */
     CAU_INSTANCE_UNANSWERED = 32, /* it counts as behind only because the answer is missing */
     CAU_INSTANCE_NEEDED = 64,     /* it reports that some data, or a majority, depends on it */
+    CAU_INSTANCE_BANNED = 128,    /* from promotion, by a run [SPEC 9.24] */
 };
 
 /* What a node contributes to a service, from least to most. */
@@ -53,6 +54,7 @@ struct cau_service {
     /* These two matter only while the service is down or stopped, or its primary is to move. */
     struct cau_counts planned; /* once the scheduler has finished what it is doing */
     struct cau_counts held;    /* 0 or 1 each: noted by a node that the run holds in standby */
+    uint16_t protection;       /* enum cau_protection: of its outdated copies */
     bool serves;               /* not a fencing device, an orphan or a clone like ping */
     bool managed;
     bool stopped; /* an administrator stopped or demoted it, or something that it needs */
@@ -64,7 +66,6 @@ struct cau_service {
     bool elects_late;        /* by the option, or by what is known of its agent */
     bool scores_one_replica; /* its agent may score only one of several good replicas */
     bool score_proves_sync;  /* its agent never has an outdated copy promoted */
-    bool waits_for_copies;   /* without a primary, its agent needs the other copies to choose one */
     bool stateless;          /* its copies keep no data that matters */
     bool electing;           /* cau_service_awaits_election() of it or of something that it needs */
 };
@@ -82,9 +83,16 @@ bool cau_service_is_guarded(const struct cau_service *service);
 /* The same, whether or not the cluster manages it at the moment. */
 bool cau_service_is_wanted(const struct cau_service *service);
 
+/* Returns whether the service needs a primary, and has none now. */
+bool cau_service_lacks_primary(const struct cau_service *service);
+
 /* With these counts, has its agent yet to choose a primary [SPEC 9.7]? */
 bool cau_service_awaits_election(const struct cau_service *service,
                                  const struct cau_counts *counts);
+
+/* Does its ban keep it from counting as recovered? Storage may resynchronize for longer than a
+ * node's turn lasts, and has a wait of its own [SPEC 1.3]. */
+bool cau_instance_awaits_lift(const struct cau_service *service, uint8_t instance);
 
 enum cau_host_level cau_instance_level(const struct cau_service *service, uint8_t instance);
 
@@ -118,33 +126,16 @@ void cau_budget_add_peer(struct cau_budget *budget, const struct cau_service *se
 enum cau_reason cau_budget_objection(const struct cau_service *service,
                                      const struct cau_budget *budget);
 
-/* ---- hold.c: when a node returns [SPEC 9.6, 9.12] ---- */
-
-/* Does a resume in this mode bring a drained role back, or keep it for the resume that will?
- * `with_primary`: the role is a primary, or is tied to one. */
-bool cau_failback_returns(enum cau_failback mode, enum cau_failback policy, bool with_primary);
-
-/* Must the primary be kept in place while the node with this note returns? `outdated`: by its
- * record in copies.h. */
-bool cau_hold_is_needed(const struct cau_service *service, const struct cau_service_note *note,
-                        bool outdated);
-
-/* `own` is the returned node's instance now, and `outdated` is from its record. */
-bool cau_hold_may_end(uint8_t own, bool outdated);
-
-/* May a later run release a hold? It has no note of the replica, so it needs proof: a measurement
- * or, for an agent that cannot be measured, a score. */
-bool cau_hold_is_obsolete(uint8_t own, enum cau_fact in_sync, bool measurable);
-
 /* ---- verdict.c: before a drain [SPEC 9.1, 9.2] ---- */
 
 /* For a service that must fetch its state from another one whenever it starts [SPEC 9.20]. */
 struct cau_handover {
     bool needed;          /* it has such a copy, and the drain would move or restart it */
+    bool moves;           /* to another node */
     bool copy_disabled;   /* by an administrator */
     bool copy_runs;       /* now */
     bool copy_stops;      /* during the drain */
-    bool stop_waits;      /* an order constraint delays that until the service has started */
+    bool copy_stops_last; /* an order constraint delays that until the service has started */
     bool needs_same_node; /* the state is fetched from local memory */
     bool copy_on_drained_node;
 };
@@ -157,7 +148,7 @@ struct cau_drain {
     struct cau_budget budget;
     struct cau_handover handover;
     /* Filled by cau_drain_add_instance(): */
-    bool any_scored, any_in_sync, promotes_lagging;
+    bool any_scored, any_in_sync, any_banned, promotes_lagging;
     struct cau_counts after;
 };
 
@@ -167,6 +158,16 @@ void cau_drain_add_instance(struct cau_drain *drain, uint8_t instance, bool prom
 /* Returns why this service forbids the drain, or CAU_WHY_NONE. */
 enum cau_reason cau_drain_objection(const struct cau_service *service,
                                     const struct cau_drain *drain);
+
+/* A node whose Corosync is about to stop, for a restart or an installation. */
+struct cau_departure {
+    bool undrained; /* it is suspended by maintenance, so its resources keep running */
+    bool alone;     /* the cluster has no other member */
+    bool runs_dlm;
+};
+
+/* Would the others fence the node for leaving? The executor then fails the operation. */
+bool cau_departure_is_fenced(struct cau_departure departure);
 
 struct cau_drain_verdict {
     enum cau_reason why;
@@ -201,7 +202,11 @@ enum cau_host_level cau_note_add_host(struct cau_service_note *note,
 /* Is the service down, and not merely in a failover or on its way from another drained node? */
 bool cau_note_is_down(const struct cau_service *service);
 
-/* ---- recovery.c: a service against a node's note [SPEC 9.3, 9.4] ---- */
+/* ---- recovery.c: a service against a node's note [SPEC 9.3, 9.4, 9.6] ---- */
+
+/* Does a resume in this mode bring a drained role back, or keep it for the resume that will?
+ * `with_primary`: the role is a primary, or is tied to one. */
+bool cau_failback_returns(enum cau_failback mode, enum cau_failback policy, bool with_primary);
 
 /* Another node, then and now. The levels are enum cau_host_level. */
 struct cau_peer {

@@ -1,6 +1,8 @@
 /* Classifies services and instances for the other rules. */
 #include "core/services/services.h"
 
+#include "core/services/agents.h"
+
 bool cau_service_is_up(const struct cau_service *service, const struct cau_counts *counts)
 {
     return (service->needs_primary ? counts->promoted : counts->running) > 0;
@@ -17,10 +19,21 @@ bool cau_service_is_guarded(const struct cau_service *service)
     return service->managed && cau_service_is_wanted(service);
 }
 
+bool cau_service_lacks_primary(const struct cau_service *service)
+{
+    return service->promotable && service->needs_primary && !service->demoted &&
+           service->now.promoted == 0;
+}
+
 bool cau_service_awaits_election(const struct cau_service *service, const struct cau_counts *counts)
 {
     return service->elects_late && service->promotable && counts->running > 0 &&
            counts->promoted == 0;
+}
+
+bool cau_instance_awaits_lift(const struct cau_service *service, uint8_t instance)
+{
+    return (instance & CAU_INSTANCE_BANNED) && !(service->protection & CAU_PROTECT_STORAGE);
 }
 
 enum cau_host_level cau_instance_level(const struct cau_service *service, uint8_t instance)
@@ -34,5 +47,7 @@ enum cau_host_level cau_instance_level(const struct cau_service *service, uint8_
     /* Before a late election, the scores of replicas mean nothing. */
     bool eligible =
         !service->promotable || service->elects_late || (instance & CAU_INSTANCE_SCORED);
-    return eligible && !(instance & CAU_INSTANCE_BEHIND) ? CAU_HOST_READY : CAU_HOST_RUNNING;
+    bool is_behind =
+        (instance & CAU_INSTANCE_BEHIND) || cau_instance_awaits_lift(service, instance);
+    return eligible && !is_behind ? CAU_HOST_READY : CAU_HOST_RUNNING;
 }

@@ -6,10 +6,12 @@
 
 void cau_drain_add_instance(struct cau_drain *drain, uint8_t instance, bool promoted)
 {
-    bool lagging = (instance & CAU_INSTANCE_BEHIND) && !(instance & CAU_INSTANCE_PROMOTED);
+    bool lagging = (instance & (CAU_INSTANCE_BEHIND | CAU_INSTANCE_BANNED)) &&
+                   !(instance & CAU_INSTANCE_PROMOTED);
     drain->after.running++;
     drain->after.promoted += promoted;
     drain->any_scored |= (instance & CAU_INSTANCE_SCORED) != 0;
+    drain->any_banned |= (instance & CAU_INSTANCE_BANNED) != 0;
     drain->any_in_sync |= !lagging;
     drain->promotes_lagging |= promoted && lagging;
 }
@@ -30,6 +32,15 @@ static bool leaves_only_lagging(const struct cau_drain *drain)
            !drain->any_in_sync;
 }
 
+/* While no copy has a score, the agent may be electing the best of those that run. Without this
+ * one, an outdated copy could win. */
+static bool changes_election(const struct cau_service *service, const struct cau_drain *drain)
+{
+    return cau_service_lacks_primary(service) && !service->stateless &&
+           (drain->budget.own & CAU_INSTANCE_RUNNING) && drain->after.running > 0 &&
+           !drain->any_scored;
+}
+
 static enum cau_reason judge_promotion(const struct cau_service *service,
                                        const struct cau_drain *drain)
 {
@@ -42,6 +53,9 @@ static enum cau_reason judge_promotion(const struct cau_service *service,
     if (drain->electing) { /* the winner is not known yet, so one replica in sync is enough */
         return drain->any_in_sync ? CAU_WHY_NONE : CAU_WHY_REPLICA_BEHIND;
     }
+    if (drain->any_banned) {
+        return CAU_WHY_REPLICA_BEHIND;
+    }
     /* If a replica has a score, a constraint forbids its promotion, and waiting does not help. */
     return service->promotable && !drain->any_scored ? CAU_WHY_NOTHING_TO_PROMOTE
                                                      : CAU_WHY_SERVICE_WOULD_STOP;
@@ -52,7 +66,9 @@ static bool loses_state(const struct cau_handover *handover)
     if (!handover->needed || handover->copy_disabled) {
         return false;
     }
-    return !handover->copy_runs || (handover->copy_stops && !handover->stop_waits) ||
+    /* A server that restarts in place waits for something, which in turn waits for the copy. */
+    bool stop_waits = handover->moves && handover->copy_stops_last;
+    return !handover->copy_runs || (handover->copy_stops && !stop_waits) ||
            (handover->needs_same_node && handover->copy_on_drained_node);
 }
 
@@ -67,6 +83,9 @@ enum cau_reason cau_drain_objection(const struct cau_service *service,
     uint32_t promoted = service->now.promoted + service->planned.promoted + service->held.promoted;
     if (!drain->predicted || running == 0 || !cau_service_is_guarded(service)) {
         return CAU_WHY_NONE;
+    }
+    if (changes_election(service, drain)) {
+        return CAU_WHY_REPLICA_BEHIND;
     }
     if (service->may_stop) { /* that accepts an outage, but no loss of writes */
         bool is_risky = risks_writes(service, drain) || leaves_only_lagging(drain);
@@ -88,6 +107,11 @@ enum cau_reason cau_drain_objection(const struct cau_service *service,
     }
     enum cau_reason promotion = judge_promotion(service, drain);
     return promotion != CAU_WHY_NONE ? promotion : budget;
+}
+
+bool cau_departure_is_fenced(struct cau_departure departure)
+{
+    return departure.undrained && departure.runs_dlm && !departure.alone;
 }
 
 static size_t precedence(const struct cau_drain_verdict *objection)

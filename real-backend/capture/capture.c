@@ -43,7 +43,7 @@ struct request {
 struct capture {
     const struct request *request;
     struct real_cluster cluster; /* of a live one */
-    struct capture_file file;    /* of a live one, only the answer, the CIB and the notes */
+    struct capture_file file;    /* of a live one, only the answer, CIB, notes and drains */
 };
 
 /* ---- the command line ---- */
@@ -169,12 +169,14 @@ static int from_cluster(struct capture *capture)
     char *why = NULL;
     cau_text_init(&capture->file.notes);
     int code = real_cluster_init(&capture->cluster, capture->request->cluster,
-                                 capture->request->credential, false, &why);
-    code =
-        code != 0 ? code : real_ask_cluster(&capture->cluster, ASK_MS, &capture->file.answer, &why);
+                                 capture->request->credential, NULL, &why);
+    code = code != 0
+               ? code
+               : real_discover_cluster(&capture->cluster, ASK_MS, &capture->file.answer, &why);
     if (code != 0) {
         return cau_say_why(COMMAND, why, code);
     }
+    capture->file.drains = xcalloc(capture->file.answer.snapshot.node_count, sizeof(char *));
     capture->file.cib = capture_cib_of(&capture->file.answer, &capture->file.notes);
     return 0;
 }
@@ -256,11 +258,11 @@ void capture_print_notes(const char *notes)
 }
 
 /* Adds the key "check" to the text of a scenario. */
-static void add_check(struct capture *capture, char *const *drains, char **text)
+static void add_check(struct capture *capture, char **text)
 {
     struct capture_file *file = &capture->file;
     CAU_OWNED char *json = capture->request->checker(
-        &file->answer, capture->request->cib != NULL ? file : NULL, drains);
+        &file->answer, capture->request->cib != NULL ? file : NULL, file->drains);
     int size = (int)(strrchr(*text, '}') - *text);
     cau_replace(text, xasprintf("%.*s,\n\"check\": %s}\n", size, *text, json));
 }
@@ -272,8 +274,6 @@ static int write_down(struct capture *capture)
         .verb = WIRE_SCAN,
         .plugin = request->plugin != NULL ? request->plugin
                                           : wire_usual_plugin(&capture->file.answer.look.node)};
-    uint32_t node_count = capture->file.answer.snapshot.node_count;
-    CAU_OWNED char **drains = xcalloc(node_count, sizeof *drains);
     struct capture_subject subject = {.answer = &capture->file.answer,
                                       .cluster = request->cib == NULL ? &capture->cluster : NULL,
                                       .cib = capture->file.cib,
@@ -283,13 +283,10 @@ static int write_down(struct capture *capture)
                                       .fence_needs = request->fence_needs,
                                       .asking = asking(request, capture->file.cib)};
     char *why = NULL;
-    subject.asking.drains = drains;
+    subject.asking.drains = capture->file.drains;
     CAU_OWNED char *text = capture_describe(&subject, &capture->file.notes, &why);
     if (text != NULL) {
-        add_check(capture, drains, &text);
-    }
-    for (uint32_t i = 0; i < node_count; i++) {
-        free(drains[i]);
+        add_check(capture, &text);
     }
     CAU_OWNED char *whole = text == NULL ? NULL : calibrate(capture, &subject, text, &why);
     int code = whole == NULL ? cau_say_why(COMMAND, why, CAU_EXIT_INPUT) : deliver(request, whole);

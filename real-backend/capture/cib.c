@@ -8,7 +8,7 @@
 #include "core/util/strv.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/cib/version.h"
-#include "real-backend/node/cluster/hold.h"
+#include "real-backend/node/cluster/ban.h"
 #include "real-backend/protocol/wire.h"
 
 #include <inttypes.h>
@@ -375,8 +375,10 @@ char *capture_cib_without(const char *text, const char *const *nodes, uint32_t c
     xml_edit_matches(
         doc, "(" CONFIG "/constraints | " CONFIG "/nodes/node)/*[starts-with(@id,'" OUT "')]",
         xml_drop);
-    if (count > 0) { /* a hold would draw a drained primary back; a run deletes it */
-        xml_edit_matches(doc, CONFIG "/constraints/*[starts-with(@id,'" HOLD_PREFIX "')]",
+    if (count > 0) { /* a run lifts the bans of outdated copies before it relies on them */
+        xml_edit_matches(doc,
+                         CONFIG "/constraints/*[starts-with(@id,'" BAN_PREFIX
+                                "') or starts-with(@id,'" BAN_LEGACY_PREFIX "')]",
                          xml_drop);
     }
     for (uint32_t i = 0; i < count; i++) {

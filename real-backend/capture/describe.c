@@ -7,6 +7,7 @@
 #include "real-backend/capture/config/on_fail.h"
 #include "real-backend/capture/incidents.h"
 #include "real-backend/capture/names.h"
+#include "real-backend/capture/patroni.h"
 #include "real-backend/capture/placement.h"
 #include "real-backend/capture/roles.h"
 #include "real-backend/capture/scenario.h"
@@ -55,6 +56,9 @@ struct capture_scheduler capture_scheduler_for(const struct real_answer *answer,
 
 char *capture_cib_of(const struct real_answer *answer, struct cau_text *notes)
 {
+    if (answer->snapshot.kind == KIND_PATRONI) {
+        return NULL;
+    }
     const struct capture_subject subject = {.answer = answer};
     struct capture_scheduler scheduler;
     char *why = NULL;
@@ -133,6 +137,28 @@ static cau_msec find_start_delay(const struct capture_members *members, struct c
     return longest;
 }
 
+static char *describe_patroni(const struct capture_subject *subject, const struct strv *plugins,
+                              struct cau_text *notes, char **reterr_why)
+{
+    const struct snapshot *snapshot = &subject->answer->snapshot;
+    CAU_OWNED char *roles = capture_patroni_roles(snapshot, notes);
+    if (roles == NULL) {
+        *reterr_why = xstrdup("the cluster has no primary; see `patronictl list`");
+        return NULL;
+    }
+    note_unreadable_marks(snapshot, notes);
+    CAU_AT_END(capture_members_clear) struct capture_members members;
+    capture_members_init(&members, snapshot);
+    CAU_OWNED char *updates = capture_updates(subject, &members, notes);
+    const char *resync = assume_resync(snapshot, notes);
+    const struct capture_more more = {.resync = resync,
+                                      .members = members.list,
+                                      .roles = roles,
+                                      .updates = updates,
+                                      .note = notes->data};
+    return capture_text(subject->answer, plugins->list, plugins->count, &more, reterr_why);
+}
+
 char *capture_describe(const struct capture_subject *subject, struct cau_text *notes,
                        char **reterr_why)
 {
@@ -140,6 +166,9 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
     STRV plugins = {0};
     for (uint32_t i = 0; i < subject->scan_count; i++) {
         strv_add(&plugins, subject->scans[i].plugin);
+    }
+    if (answer->snapshot.kind == KIND_PATRONI) {
+        return describe_patroni(subject, &plugins, notes, reterr_why);
     }
     char *why = NULL;
     CAU_AT_END(capture_placement_done) struct capture_placement placement = {0};

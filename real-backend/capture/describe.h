@@ -2,6 +2,7 @@
 #ifndef CAPTURE_DESCRIBE_H
 #define CAPTURE_DESCRIBE_H
 
+#include "core/util/json.h"
 #include "core/util/strv.h"
 #include "core/util/text.h"
 #include "real-backend/capture/scheduler/scheduler.h"
@@ -19,7 +20,9 @@ struct capture_subject {
     uint32_t scan_count;               /* at least one */
     const struct real_texts *approved; /* limits the updates; or NULL */
     const struct strv *unscanned;      /* nodes that are not asked for updates; or NULL */
-    char **scan_failures;            /* by node of the snapshot: gets a malloc'd message; or NULL */
+    char **scan_failures; /* by node of the snapshot: gets a malloc'd message; or NULL */
+    cJSON *offers;      /* an array that gets each update of each node, as in changes.h; or NULL */
+    bool predicts_undo; /* the scans find out what could not be undone */
     struct capture_scheduler asking; /* its budget and progress; who is asked is chosen later */
     uint8_t fence_needs;             /* enum scenario_fence_needs, if the user has given it */
     cau_msec fencing_time;           /* of a fence device; 0: not known */

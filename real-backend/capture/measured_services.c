@@ -122,10 +122,19 @@ static void learn_operations(const struct calibration *calibration, struct scena
     }
     learn(&role->demote, &role->unknown.demote, median_of(calibration, role, CIB_DEMOTE));
     learn(&role->promote, &role->unknown.promote, median_of(calibration, role, CIB_PROMOTE));
+}
+
+/* No run waits for a replica that is unmeasured, so the wait of a run says nothing about it. */
+static void learn_catch_up(const struct calibration *calibration, struct scenario_role *role)
+{
+    if (!scenario_role_replicates(role) || role->unmeasured) {
+        return;
+    }
     sim_nsec seen = median_of(calibration, role, MEASURED_CATCH_UP);
     sim_nsec lag = role->probed ? 0 : role->monitor; /* the simulation adds that itself */
     if (seen >= 0) {
-        role->catch_up = seen > lag ? seen - lag : 0;
+        role->catch_up = (struct scenario_dist){.law = LAW_FIXED, .a = seen > lag ? seen - lag : 0};
+        role->catch_up_guessed = false;
     }
 }
 
@@ -190,6 +199,7 @@ void measured_apply_services(const struct measured *measured, struct scenario *s
     const struct calibration calibration = {measured, scenario};
     for (uint32_t i = 0; i < scenario->role_count; i++) {
         learn_operations(&calibration, &scenario->roles[i]);
+        learn_catch_up(&calibration, &scenario->roles[i]);
         ret_fixed[i] = learn_outage(&calibration, &scenario->roles[i]);
     }
 }

@@ -13,7 +13,8 @@
 
 #include <string.h>
 
-#define USUAL_SCORE 100
+#define GUESSED_CATCH_UP_MS 60000
+#define USUAL_SCORE         100
 
 /* ---- roles and services ---- */
 
@@ -370,6 +371,11 @@ static void append_evidence(struct writer *writer, const struct service *service
     append_flag(writer, "probed", evidence == CAU_EVIDENCE_MEASURED, false);
     append_flag(writer, "unmeasured", evidence == CAU_EVIDENCE_NONE && !service->stateless, false);
     append_flag(writer, "starts_alone", alone != NULL, false);
+    /* An unknown time is not zero: that would hide the period in which a failover loses writes. */
+    if (!service->stateless && (service->promotable || evidence == CAU_EVIDENCE_MEASURED)) {
+        capture_put_duration(&writer->json, "catch_up", GUESSED_CATCH_UP_MS);
+        json_put_bool(&writer->json, "catch_up_guessed", true);
+    }
 }
 
 /* A scenario lacks the instances that have failed, so it could not work out a majority. */
@@ -424,20 +430,36 @@ static void find_parts(const struct snapshot *snapshot, struct role *role)
     }
 }
 
-/* Names the role of an ERS that ends when this role starts beside it [SPEC 9.23]. */
-static void append_takeover(struct writer *writer, const struct role *role)
+/* Returns the name of the other role that the service is part of, malloc'd; or NULL. */
+static char *find_other_role(const struct snapshot *snapshot, const struct role *role,
+                             const struct service *service)
+{
+    for (uint32_t i = 0; service != NULL && i < snapshot->role_count; i++) {
+        if (i != role->index && capture_is_part_of(service, snapshot->roles[i].id)) {
+            return capture_role_name(snapshot, i);
+        }
+    }
+    return NULL;
+}
+
+/* Names the role of an enqueue server's ERS [SPEC 9.20, 9.23]. */
+static void append_enqueue_copy(struct writer *writer, const struct role *role)
 {
     const struct snapshot *snapshot = writer->snapshot;
-    const struct service *copy = NULL;
-    for (uint32_t i = 0; copy == NULL && i < role->part_count; i++) {
-        copy = enqueue_find_ending_copy(snapshot, role->parts[i]);
-    }
-    for (uint32_t i = 0; copy != NULL && i < snapshot->role_count; i++) {
-        CAU_OWNED char *name = capture_role_name(snapshot, i);
-        if (name != NULL && i != role->index && capture_is_part_of(copy, snapshot->roles[i].id)) {
-            json_put_string(&writer->json, "takes_over", name);
-            return;
+    for (uint32_t i = 0; i < role->part_count; i++) {
+        const struct service *server = role->parts[i];
+        const struct service *copy = enqueue_find_copy(snapshot, server);
+        CAU_OWNED char *name = find_other_role(snapshot, role, copy);
+        if (name == NULL) {
+            continue;
         }
+        if (enqueue_find_ending_copy(snapshot, server) != NULL) {
+            json_put_string(&writer->json, "takes_over", name);
+        }
+        json_put_string(&writer->json, "state_copy", name);
+        append_flag(writer, "copy_stops_last", enqueue_copy_stops_last(snapshot, server, copy),
+                    false);
+        return;
     }
 }
 
@@ -466,7 +488,7 @@ static void append_role(struct writer *writer, const struct role *role, const ch
         append_failure_limits(writer, role);
         append_failure_handling(writer, role);
         append_client_recovery(writer, role);
-        append_takeover(writer, role);
+        append_enqueue_copy(writer, role);
     }
 }
 

@@ -6,6 +6,7 @@
 #include "core/util/clock.h"
 #include "real-backend/capture/incidents.h"
 #include "real-backend/capture/names.h"
+#include "real-backend/capture/patroni.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "scenarios/format/corosync_times.h"
@@ -366,8 +367,10 @@ static void say_node(struct cau_text *text, const struct snapshot *snapshot,
     struct json_writer json = capture_begin_row(text);
     json_put_string(&json, "name", node->name);
     json_put_string(&json, "site", site);
-    json_put_uint(&json, "votes", remote ? 0 : facts->votes);
-    json_put_bool(&json, "online", facts->member);
+    json_put_uint(&json, "votes", remote ? 0 : node->has_etcd ? 1 : facts->votes);
+    json_put_bool(&json, "online",
+                  facts->member &&
+                      (!node->lacks_vote || facts->roles_promoted > 0 || more == NULL));
     if (remote) {
         json_put_string(&json, "kind", "remote");
     }
@@ -382,12 +385,16 @@ static void say_node(struct cau_text *text, const struct snapshot *snapshot,
         json_put_string(&json, "soft_reboot", "opt_out");
     }
     CAU_OWNED char *version = xasprintf("%u.%u.%u", set / 1000000, set / 1000 % 1000, set % 1000);
-    json_put_string(&json, "feature_set", set != 0 ? version : "");
+    if (snapshot->kind != KIND_PATRONI) {
+        json_put_string(&json, "feature_set", set != 0 ? version : "");
+    }
     if (more != NULL && more->conflicts != NULL && more->conflicts[facts->node] != 0) {
         say_bits(&json, "conflict_groups", more->conflicts[facts->node]);
     }
     if (more != NULL && !remote) {
-        capture_fencing_put_node(&json, more->fencing, node->name);
+        if (more->fencing != NULL) {
+            capture_fencing_put_node(&json, more->fencing, node->name);
+        }
         put_mark(&json, snapshot, node);
     }
     if (more != NULL && more->members[facts->node].sbd_lost) {
@@ -517,6 +524,14 @@ static void append_cluster(struct cau_text *text, const struct real_answer *answ
     struct json_writer cluster = begin_key(text, "cluster");
     json_begin_object(&cluster, NULL);
     json_put_string(&cluster, "name", name);
+    if (answer->snapshot.kind == KIND_PATRONI) {
+        json_put_string(&cluster, "lock_settle", "0s"); /* etcd's writes are linearizable */
+        if (more != NULL) { /* a run needs only the votes, and must work without a primary too */
+            capture_patroni_put_settings(&cluster, &answer->snapshot);
+        }
+        json_end(&cluster);
+        return;
+    }
     if (more == NULL || !append_quorum_without_qdevice(&cluster, &answer->snapshot)) {
         say_quorum(&cluster, answer);
     }
@@ -559,8 +574,11 @@ char *capture_text(const struct real_answer *answer, char *const *plugins, uint3
     } else {
         cau_text_printf(&text, ",\n%s", more->roles);
     }
-    append_other_services(&text, &answer->snapshot.services, more != NULL);
-    if (more != NULL) { /* an empty one records that the scheduler did not answer */
+    bool is_patroni = more != NULL && answer->snapshot.kind == KIND_PATRONI;
+    if (!is_patroni) {
+        append_other_services(&text, &answer->snapshot.services, more != NULL);
+    }
+    if (more != NULL && !is_patroni) { /* an empty one records that the scheduler did not answer */
         cau_text_printf(&text, ",\n\"placement\": %s",
                         more->placement != NULL ? more->placement : "{}");
     }

@@ -1,4 +1,4 @@
-/* The edits that cib.c, backup.c, returned.c and transition.c make to the scheduler's input. */
+/* The edits that cib.c, backup.c and transition.c make to the scheduler's input. */
 #ifndef CAPTURE_TREE_H
 #define CAPTURE_TREE_H
 

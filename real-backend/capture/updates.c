@@ -37,6 +37,7 @@ struct asking_all {
     struct capture_members *members;
     const char *plugin, *first; /* that is asked, and that was asked first */
     const struct real_texts *approved;
+    const struct capture_subject *subject;
     struct cau_text *notes;
     uint8_t plugin_index;
     struct update *updates;
@@ -115,6 +116,26 @@ static struct update *update_of(struct asking_all *all, const struct wire_update
     return added;
 }
 
+static void list_offer(struct asking_all *all, const struct wire_update *offer, uint32_t node)
+{
+    struct cau_update judged = {0};
+    marks_judge_offer(&all->marks, (struct cau_retry){0}, NULL, all->plugin, offer, &judged);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "UpdateId", wire_text(offer->id));
+    json_put_string(&json, "PackageName", *wire_text(offer->name) != '\0' ? offer->name : NULL);
+    json_put_string(&json, "UndoObstacle", offer->undo_obstacle);
+    json_put_bool(&json, "Security", offer->security);
+    json_put_bool(&json, "RebootExpected", offer->restart);
+    json_put_bool(&json, "Suspect", judged.suspect);
+    json_begin_array(&json, "Nodes");
+    json_put_string(&json, NULL, all->snapshot->nodes[node].name);
+    json_end(&json);
+    json_end(&json);
+    cJSON_AddItemToArray(all->subject->offers, xcheck(cJSON_Parse(text.data)));
+}
+
 static void add_offer(struct asking_all *all, const struct wire_update *offer, uint32_t node)
 {
     struct update *update = update_of(all, offer);
@@ -124,6 +145,9 @@ static void add_offer(struct asking_all *all, const struct wire_update *offer, u
         update->cluster_stack = offer->cluster_stack;
     }
     update->offered = update->nodes[node] = true;
+    if (all->subject->offers != NULL) {
+        list_offer(all, offer, node);
+    }
 }
 
 /* Lists the suspects of the present plug-in, even if no node is offered them. They precede the
@@ -282,6 +306,7 @@ char *capture_updates(const struct capture_subject *subject, struct capture_memb
 {
     struct asking_all all = {.snapshot = &subject->answer->snapshot,
                              .members = members,
+                             .subject = subject,
                              .notes = notes,
                              .approved = subject->approved,
                              .first = subject->scans[0].plugin};

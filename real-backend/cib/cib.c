@@ -250,6 +250,7 @@ static void parse_document(struct parser *parser, const xmlNode *root)
     find_dangling(parser, xml_child(config, "resources"), "resources");
     find_dangling(parser, xml_child(config, "constraints"), "constraints");
     cib->feature_set = parser_attribute(parser, root, "crm_feature_set");
+    cib->schema = parser_attribute(parser, root, "validate-with");
     parser->version = cib_read_version(xml_child(config, "crm_config"));
     cib->options =
         pairs_parse(parser, SCOPE_OPTION, xml_child(config, "crm_config"), "cluster_property_set");

@@ -156,6 +156,7 @@ struct cib_node {
 struct cib {
     bool configured; /* it has a <configuration> */
     const char *feature_set;
+    const char *schema; /* such as "pacemaker-3.9", or NULL */
     const char *missing_id,
         *missed_by; /* the first reference to nothing, and whose it is; or NULL */
     struct cib_pair *options;

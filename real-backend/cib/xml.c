@@ -222,6 +222,21 @@ void xml_add_pair(xmlNode *set, const char *name, const char *value)
     xml_set(pair, "value", value);
 }
 
+void xml_visit_matches(xmlDoc *doc, const char *xpath,
+                       void (*visit)(void *ctx, const xmlNode *element), void *ctx)
+{
+    if (doc == NULL) {
+        return;
+    }
+    xmlXPathContext *context = xcheck(xmlXPathNewContext(doc));
+    xmlXPathObject *found = xcheck(xmlXPathEvalExpression(XML_TEXT(xpath), context));
+    for (int i = 0; i < xmlXPathNodeSetGetLength(found->nodesetval); i++) {
+        visit(ctx, found->nodesetval->nodeTab[i]);
+    }
+    xmlXPathFreeObject(found);
+    xmlXPathFreeContext(context);
+}
+
 bool xml_edit_matches(xmlDoc *doc, const char *xpath, void (*edit)(xmlNode *element))
 {
     if (doc == NULL) {

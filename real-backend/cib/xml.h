@@ -49,6 +49,11 @@ bool xml_attribute_is(const xmlNode *node, const char *name, const char *wanted)
 const xmlNode *xml_find(const xmlNode *parent, const char *element, const char *attribute,
                         const char *value);
 
+/* Calls `visit` for each element that the XPath selects, in the document's order. `doc` may be
+ * NULL. */
+void xml_visit_matches(xmlDoc *doc, const char *xpath,
+                       void (*visit)(void *ctx, const xmlNode *element), void *ctx);
+
 /* ---- editing, for the inputs of the scheduler ---- */
 
 /* Makes an element that was found in an editable tree editable. */

@@ -32,8 +32,9 @@ struct asking {
     char *why;                 /* what went wrong last */
     uint64_t look, config;     /* n of what was asked, 0 = not yet, or answered */
     uint64_t asked;
-    cau_msec since; /* by our clock: asked for a look */
-    bool up, looked, configured, over;
+    cau_msec since;     /* by our clock: asked for a look */
+    char *config_error; /* reported once a look has shown which kind of cluster it is */
+    bool up, looked, configured, over, has_replied;
 };
 
 struct question {
@@ -45,6 +46,7 @@ struct question {
     void *ctx;
     struct asking *list, *winner;
     size_t count, begun, over;
+    bool suggests_patroni, is_refused;
 };
 
 /* ---- its course ---- */
@@ -109,7 +111,7 @@ static void ask_all(struct asking *asking)
     asking->since = clock_wall_ms();
     real_session_send(asking->session, &watch);
     ask_look(asking);
-    if (asking->question->cluster->clusterless) {
+    if (!real_kinds[asking->question->cluster->kind].has_cib) {
         asking->configured = true;
     } else {
         asking->config = real_session_send(asking->session, &config);
@@ -135,12 +137,18 @@ static void take_look(struct asking *asking, const struct wire_look *look)
     if (asking->looked || !look->has_cluster) {
         return;
     }
+    asking->has_replied = true;
     snapshot_done(&answer->snapshot);
-    int rc = snapshot_read_look(&answer->snapshot, look, asking->question->cluster->clusterless);
+    int rc = snapshot_read_look(&answer->snapshot, look, asking->question->cluster->kind);
     if (rc == 0 && keep_look(answer, look)) {
         answer->ahead = real_clock_ahead(look, asking->since, clock_wall_ms());
         asking->looked = true;
-    } else if (rc == -EFBIG) {
+    } else if (asking->question->cluster->detects_kind && look->node.other_cluster != NULL) {
+        blame(asking, xstrdup("it belongs to a Patroni cluster"));
+        asking->question->suggests_patroni = true;
+        uv_stop(&asking->question->loop);
+    } else if (rc == -EFBIG || rc == -EPERM || look->node.lacks_store) {
+        asking->question->is_refused |= rc == -EPERM;
         blame(asking, xstrdup(answer->snapshot.refusal));
         give_up(asking);
     } else if (rc == -ENOTSUP) {
@@ -148,9 +156,10 @@ static void take_look(struct asking *asking, const struct wire_look *look)
                                 "have \"provider: corosync_votequorum\" in its quorum section"));
         give_up(asking);
     } else {
-        blame(asking,
-              xasprintf(
-                  "the cluster tools on that node do not answer; is the cluster running on it?"));
+        const char *why = answer->snapshot.refusal;
+        blame(asking, xstrdup(why != NULL ? why
+                                          : "the cluster tools on that node do not answer; is the "
+                                            "cluster running on it?"));
         uv_timer_start(&asking->again, look_again, AGAIN_MS, 0);
     }
 }
@@ -179,9 +188,14 @@ static void cluster_said(struct asking *asking, const struct wire_said *said)
     } else if (said->kind == WIRE_END && said->n == asking->config) {
         asking->configured = true;
         if (said->code != CAU_RC_OK) {
-            blame(asking, xasprintf("its configuration cannot be read: %s", wire_text(said->text)));
-            give_up(asking);
+            cau_replace(&asking->config_error,
+                        xasprintf("its configuration cannot be read: %s", wire_text(said->text)));
         }
+    }
+    if (asking->config_error != NULL &&
+        (asking->has_replied || !asking->question->cluster->detects_kind)) {
+        blame(asking, xstrdup(asking->config_error));
+        give_up(asking);
     }
     if (asking->looked && asking->configured && !asking->over) {
         answered(asking);
@@ -354,12 +368,16 @@ int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
         ret->contact = xstrdup(question.winner->destination);
     } else {
         *reterr_why = failures_of(&question);
+        ret->suggests_patroni = question.suggests_patroni;
     }
     for (size_t i = 0; i < question.count; i++) {
         real_answer_done(&question.list[i].answer);
         free(question.list[i].why);
+        free(question.list[i].config_error);
     }
-    return question.winner != NULL ? 0 : CAU_EXIT_UNREACHABLE;
+    return question.winner != NULL ? 0
+           : question.is_refused   ? CAU_EXIT_REFUSED
+                                   : CAU_EXIT_UNREACHABLE;
 }
 
 void real_answer_done(struct real_answer *answer)

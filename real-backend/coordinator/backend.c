@@ -6,6 +6,7 @@
  * `submit` writes to pipes at most. */
 #include "real-backend/coordinator/backend.h"
 
+#include "core/util/plain.h"
 #include "core/util/strv.h"
 #include "real-backend/coordinator/session_sudo.h"
 #include "real-backend/node/cluster/trim.h"
@@ -44,7 +45,7 @@ static void look_at(struct link *link)
 
 static void watch(struct link *link, bool cluster)
 {
-    struct wire_request request = {.verb = WIRE_WATCH, .cluster = cluster};
+    struct wire_request request = {.verb = WIRE_WATCH, .cluster = cluster, .inhibitors = true};
     if (link_send(link, &request) != 0) {
         link->watches = cluster;
         look_at(link);
@@ -59,6 +60,7 @@ static void on_up(void *ctx, const struct wire_said *hello)
         backend_say(link->backend, link->node, xasprintf("is reachable again"));
     }
     link->down_said = link->restarting = link->wrong = false;
+    cau_replace(&link->down_why, NULL);
     link->floor = backend_now(link->backend);
     link->offset = INT64_MIN / 2; /* not known */
     real_view_up(link->backend->view, link->node);
@@ -88,6 +90,7 @@ static void on_down(void *ctx, const char *why)
         backend_say(link->backend, link->node, xasprintf("cannot be reached: %s", why));
         link->down_said = true;
     }
+    cau_replace(&link->down_why, cau_plain_line(xasprintf("%.400s", why)));
     lost(link);
 }
 
@@ -160,6 +163,16 @@ static void pass_old_kernel(struct link *link, const struct wire_node *node)
     cau_replace(&link->old_kernel, xstrdup(wire_text(message)));
 }
 
+/* Logs which programs inhibit the node's restart whenever that changes. */
+static void log_inhibitors(struct link *link, const char *inhibitors)
+{
+    if (*inhibitors != '\0' && !streq(inhibitors, link->inhibitors)) {
+        backend_say(link->backend, link->node,
+                    xasprintf("restarts are inhibited by %s", inhibitors));
+    }
+    cau_replace(&link->inhibitors, xstrdup(inhibitors));
+}
+
 /* What a node tells for people: each sentence once, and the end of a trouble with storage. */
 static void pass_sentences(struct link *link, const struct wire_node *node)
 {
@@ -176,6 +189,7 @@ static void pass_sentences(struct link *link, const struct wire_node *node)
     }
     pass_note(link, wire_text(node->note));
     pass_old_kernel(link, node);
+    log_inhibitors(link, wire_text(node->inhibitors));
 }
 
 /* Each snapshot of the speaker, also the one that it had before it became the speaker. */
@@ -438,6 +452,7 @@ static void submit(struct cau_backend *base, const struct cau_action *action)
     case CAU_ACT_SAVE_REPORT:
     case CAU_ACT_RAISE_LEVEL:
     case CAU_ACT_GATE:
+    case CAU_ACT_BAN:
         op_submit(backend, action);
         break;
     case CAU_ACT_RECORD:
@@ -468,7 +483,7 @@ static void open_links(struct real_backend *backend)
 {
     const struct real_options *options = &backend->options;
     uint32_t count = options->names->node_count;
-    backend->view = real_view_new(options->names, options->sites, options->cluster->clusterless);
+    backend->view = real_view_new(options->names, options->sites, options->cluster->kind);
     backend->links = xcalloc(count, sizeof *backend->links);
     real_view_rules(backend->view)->options = options->escapes;
     real_view_rules(backend->view)->run = backend->run;
@@ -480,7 +495,7 @@ static void open_links(struct real_backend *backend)
         link->node = i;
         link->node_state_at = CAU_NO_NODE;
         const char *destination =
-            options->cluster->clusterless
+            !real_kinds[options->cluster->kind].is_cluster
                 ? options->cluster->contacts[0]
                 : real_cluster_destination(options->cluster, options->names->nodes[i]);
         link->session =
@@ -536,6 +551,8 @@ void real_backend_free(struct real_backend *backend)
         strv_clear(&backend->links[i].printed);
         free(backend->links[i].note);
         free(backend->links[i].old_kernel);
+        free(backend->links[i].inhibitors);
+        free(backend->links[i].down_why);
         readings_clear(&backend->links[i].recheck.results);
         free(backend->links[i].cib);
         free(backend->links[i].node_state);

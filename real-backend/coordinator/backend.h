@@ -119,10 +119,11 @@ struct link {
     struct measure measure;
     struct recheck recheck;
     char *old_kernel; /* wire_describe_old_kernel() as last logged */
+    char *inhibitors; /* by its latest report */
+    char *down_why;   /* why its session has last ended or failed to start; NULL while it is up */
     struct upload_slot upload;
     char *cib; /* of its last look, taken at `cib_at` */
     cau_msec cib_at;
-    cau_msec suspend_ended_at; /* of its last SUSPEND whose effect is uncertain, or 0 */
     uint64_t look_n;
     cau_msec look_sent;
     cau_msec floor;  /* no later look of this session is older than this, by our clock */
@@ -157,15 +158,11 @@ struct real_backend {
     char key[WIRE_KEY];  /* of the lock as it was written last; "" = never */
     cau_msec last;       /* time of the last event */
     cau_msec born;
-    cau_msec measure_tick;  /* measure.c has handled its timers up to then */
-    cau_msec release_again; /* no stale hold is released before then */
-    uint64_t ban_n;         /* the request that changes bans, or 0; */
-    uint32_t ban_node;      /* it was sent to this node */
-    cau_msec ban_again;     /* no further one is sent before then */
-    cau_msec explain_at;    /* needed.c logs no further shortage before then */
-    char *explained;        /* ... and logged this one last */
-    cau_msec observe_at;    /* the look under way was asked for then; CAU_NEVER = none */
-    uint64_t ack, ack_n;    /* the newest request taken up */
+    cau_msec measure_tick; /* measure.c has handled its timers up to then */
+    cau_msec explain_at;   /* needed.c logs no further shortage before then */
+    char *explained;       /* ... and logged this one last */
+    cau_msec observe_at;   /* the look under way was asked for then; CAU_NEVER = none */
+    uint64_t ack, ack_n;   /* the newest request taken up */
     uint64_t ask_n;
     unsigned ask_sent; /* with it */
     cau_msec ask_again;
@@ -332,14 +329,6 @@ void background_said(struct real_backend *backend, uint32_t node, const struct w
 void background_broken(struct real_backend *backend, uint32_t node);
 void background_move(struct real_backend *backend, cau_msec now);
 cau_msec background_limit(const struct real_backend *backend);
-
-/* ---- bans.c ---- */
-
-/* Has this coordinator yet to write or lift the ban of an outdated copy? */
-bool bans_are_pending(const struct real_backend *backend);
-void bans_move(struct real_backend *backend, cau_msec now);
-void bans_on_end(struct real_backend *backend); /* of its request, or of that connection */
-cau_msec bans_limit(const struct real_backend *backend);
 
 /* ---- failed_units.c ---- */
 

@@ -3,7 +3,6 @@
 #include "real-backend/coordinator/backend.h"
 
 #include "core/util/strv.h"
-#include "real-backend/coordinator/guard_hold.h"
 
 #include <stdlib.h>
 #include <sys/utsname.h>
@@ -112,38 +111,6 @@ static void send_node_state(struct real_backend *backend, struct link *link)
     }
 }
 
-/* ---- holds ---- */
-
-static void release_stale_holds(struct real_backend *backend, cau_msec now)
-{
-    const struct snapshot *snapshot = real_view_snapshot(backend->view);
-    uint32_t speaker = backend_speaker(backend);
-    CAU_AT_END(hold_changes_clear) struct hold_changes changes = {0};
-    if (snapshot == NULL || snapshot->holds.count == 0 || speaker == CAU_NO_NODE ||
-        *backend->key == '\0' || backend->options.plan->mode == CAU_MODE_WHAT_IF ||
-        now < backend->release_again) {
-        return;
-    }
-    CAU_AT_END(guard_clear) struct guard guard;
-    real_view_init_guard(backend->view, &guard, now);
-    for (uint32_t i = 0; i < snapshot->holds.count; i++) {
-        const struct hold *hold = &snapshot->holds.list[i];
-        if (guard_hold_is_stale(&guard, hold, now + backend->links[speaker].ahead)) {
-            strv_add(&changes.releases, hold->id);
-        }
-    }
-    if (changes.releases.count == 0) {
-        return;
-    }
-    struct wire_request request = {.verb = WIRE_RELEASE,
-                                   .key = backend->key,
-                                   .node = snapshot->nodes[0].name,
-                                   .node_id = snapshot->nodes[0].id};
-    hold_changes_fill(&changes, &request);
-    link_send(&backend->links[speaker], &request);
-    backend->release_again = now + AGAIN_MS;
-}
-
 /* ---- files ---- */
 
 void real_backend_save(struct real_backend *backend, const char *name, const char *text)
@@ -166,20 +133,12 @@ void background_said(struct real_backend *backend, uint32_t node, const struct w
         ask_ended(backend, said);
     } else if (node == backend->ack_node && said->n == backend->ack_n) {
         backend->ack_n = 0;
-    } else if (node == backend->ban_node && said->n == backend->ban_n) {
-        if (said->code == CAU_RC_FAILED) {
-            backend_say(backend, CAU_NO_NODE, xstrdup(wire_text(said->text)));
-        }
-        bans_on_end(backend);
     }
 }
 
 void background_broken(struct real_backend *backend, uint32_t node)
 {
     upload_on_broken(backend, node);
-    if (node == backend->ban_node && backend->ban_n != 0) {
-        bans_on_end(backend);
-    }
     backend->ask_n = node == backend->ask_node ? 0 : backend->ask_n;
     backend->ack_n = node == backend->ack_node ? 0 : backend->ack_n;
     for (uint32_t i = 0; i < backend->link_count; i++) { /* perhaps it was not heard: once more */
@@ -194,8 +153,6 @@ void background_move(struct real_backend *backend, cau_msec now)
 {
     send_ask(backend, now);
     repeat_ack(backend);
-    bans_move(backend, now);
-    release_stale_holds(backend, now);
     upload_move(backend);
     /* each makes the cluster think anew, which would hold up what the run waits for */
     for (uint32_t i = 0; i < backend->link_count && !real_backend_hurries(backend); i++) {
@@ -206,5 +163,5 @@ void background_move(struct real_backend *backend, cau_msec now)
 cau_msec background_limit(const struct real_backend *backend)
 {
     bool asks = atomic_load(&backend->ask) != CAU_REQUEST_NONE && backend->ask_n == 0;
-    return cau_msec_min(asks ? backend->ask_again : CAU_NEVER, bans_limit(backend));
+    return asks ? backend->ask_again : CAU_NEVER;
 }

@@ -1,80 +1,147 @@
-/* Writes and lifts the bans of outdated copies in the background, one node at a time [SPEC 9.24].
- * The same request gives a copy that has failed its hold [SPEC 9.12], and records in a hold that
- * its copy has caught up [SPEC 9.25]. See backend.h. */
-#include "real-backend/coordinator/backend.h"
+/* See bans.h. */
+#include "real-backend/coordinator/bans.h"
 
-#include "real-backend/coordinator/guard_hold.h"
-#include "real-backend/coordinator/services/copies.h"
+#include "core/driver/words.h"
+#include "real-backend/node/cluster/ban.h"
 
-#define RETRY_MS 1000 /* also the time for a snapshot to show the last change */
+#include <stdio.h>
 
-bool bans_are_pending(const struct real_backend *backend)
+#define LEGACY_BAN_PREFIX BAN_LEGACY_PREFIX "ban."
+
+/* The agent mysql writes the new primary's host and position into a cluster property at each
+ * promotion. Unlike the history of operations, that survives a fencing and a refresh. */
+static uint32_t digest_promotion(const struct cib *cib, const struct service *service)
 {
-    return real_view_rules(backend->view)->copies->bans_differ && *backend->key != '\0' &&
-           backend->options.plan->mode != CAU_MODE_WHAT_IF;
+    CAU_OWNED char *name = xasprintf("%s_REPL_INFO", service != NULL ? service->primitive : "");
+    const char *value = cib_get(cib->options, name);
+    return cau_service_id(value != NULL ? value : "");
 }
 
-static void log_change(struct real_backend *backend, const struct guard *guard, uint32_t node,
-                       uint32_t index)
+char *ban_format_id(const struct ban *ban, const struct cib *cib, const struct service *service,
+                    const char *node_id)
 {
-    static const char *const changes[] = {
-        [CAU_BAN_NONE] = "is no longer banned",
-        [CAU_BAN_INSTANCE] =
-            "is outdated, and stays stopped until there is a primary; see `caucus status`",
-        [CAU_BAN_PROMOTION] = "is outdated, and may not be promoted until it has caught up",
-        [CAU_BAN_WAIVED] = "may be promoted"};
-    backend_say(backend, CAU_NO_NODE,
-                xasprintf("the copy of %s on %s %s", guard->snapshot->services.list[index].name,
-                          guard->snapshot->nodes[node].name,
-                          changes[guard_copy(guard, node, index)->ban]));
+    CAU_OWNED char *node = xstrdup(node_id); /* of a remote node, its name */
+    for (char *dot = node; (dot = strchr(dot, '.')) != NULL;) {
+        *dot = '_';
+    }
+    return xasprintf(BAN_PREFIX "%lld.%c%x.%s.%s", (long long)(ban->outdated_at / 1000),
+                     ban->was_measured ? 'm' : 's',
+                     ban->primary_changed ? 0 : digest_promotion(cib, service), node,
+                     service->name);
 }
 
-static void send_changes(struct real_backend *backend, const struct guard *guard, uint32_t node)
+const char *ban_promoted_role(const struct cib *cib)
 {
-    const struct snapshot_node *host = &guard->snapshot->nodes[node];
-    CAU_AT_END(hold_changes_clear) struct hold_changes changes = {0};
-    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
-        if (guard_ban_differs(guard, node, i)) {
-            guard_ban_change(&changes, guard, host, i);
-            log_change(backend, guard, node, i);
-        } else if (guard_hold_is_missing(guard, node, i)) {
-            guard_hold_add(&changes, guard, host, i);
+    const char *version = cib->schema != NULL ? skip_prefix(cib->schema, "pacemaker-") : NULL;
+    char *rest = NULL;
+    unsigned long major = version != NULL ? strtoul(version, &rest, 10) : 0;
+    bool is_recent = major > 3 || (major == 3 && *rest == '.' && strtoul(rest + 1, NULL, 10) >= 7);
+    return is_recent ? "Promoted" : "Master";
+}
+
+/* Returns what follows the next dot, or NULL. */
+static const char *skip_field(const char *text)
+{
+    const char *dot = text != NULL ? strchr(text, '.') : NULL;
+    return dot != NULL ? dot + 1 : NULL;
+}
+
+static cau_msec parse_time(const char *fields)
+{
+    return (cau_msec)(uint32_t)strtoul(fields, NULL, 10) * 1000;
+}
+
+static enum cau_ban kind_of(const struct cib_constraint *location)
+{
+    return !cib_is_ban(location)    ? CAU_BAN_WAIVED
+           : location->role != NULL ? CAU_BAN_PROMOTION
+                                    : CAU_BAN_INSTANCE;
+}
+
+struct ban ban_parse(const struct cib *cib, const struct services *services, const char *id,
+                     const char *node, enum cau_ban kind)
+{
+    const char *fields = wire_text(skip_prefix(id, BAN_PREFIX));
+    struct ban ban = {.id = id, .node = node, .outdated_at = parse_time(fields), .kind = kind};
+    const char *evidence = skip_field(fields);
+    ban.service = skip_field(skip_field(evidence));
+    if (ban.service != NULL) {
+        ban.was_measured = *evidence == 'm';
+        ban.primary_changed = strtoul(evidence + 1, NULL, 16) !=
+                              digest_promotion(cib, services_find(services, ban.service));
+    }
+    return ban;
+}
+
+/* ---- what 0.7.0 and earlier have left ---- */
+
+/* Its id ends in "SECONDS.NODE.SERVICE". It was written because the primary was lost. */
+static struct ban parse_legacy_ban(const struct cib_constraint *location, const char *fields)
+{
+    struct ban ban = {.id = location->id,
+                      .node = location->node,
+                      .outdated_at = parse_time(fields),
+                      .kind = kind_of(location)};
+    ban.service = skip_field(skip_field(fields));
+    ban.primary_changed = true;
+    ban.is_legacy = ban.kind != CAU_BAN_WAIVED; /* a waiver only has to be deleted some day */
+    return ban;
+}
+
+/* A hold was a rule that preferred the primary's node for a replica that had to catch up. It named
+ * that replica in a transient attribute there, which is lost when the node leaves the cluster. */
+static struct ban parse_hold(const struct cib *cib, const struct services *services,
+                             const struct cib_constraint *location)
+{
+    struct ban ban = {.id = location->id, .kind = CAU_BAN_PROMOTION, .is_legacy = true};
+    const struct cib_node *held = NULL;
+    CIB_EACH(term, location->terms)
+    {
+        if (streq(term->attribute, "#uname") && term->value != NULL) {
+            held = cib_find_node(cib, term->value);
+        } else if (streq(term->attribute, ban.id)) {
+            ban.node = term->value;
+        } else if (streq(term->operation, "gte")) {
+            ban.service = skip_prefix(term->attribute, CIB_SCORE_PREFIX);
         }
-        guard_hold_confirm(&changes, guard, node, i);
     }
-    if (changes.ban_count + changes.hold_count + changes.releases.count == 0) {
-        return;
-    }
-    struct wire_request request = {
-        .verb = WIRE_RELEASE, .key = backend->key, .node = host->name, .node_id = host->id};
-    hold_changes_fill(&changes, &request);
-    backend->ban_n = link_send(&backend->links[backend->ban_node], &request);
+    const struct service *service = services_find(services, ban.service);
+    const struct service_instance *primary = service != NULL ? service_primary(service) : NULL;
+    ban.primary_changed = held == NULL || cib_get(held->transient, ban.id) == NULL ||
+                          primary == NULL || !streq(primary->node, held->name);
+    return ban;
 }
 
-void bans_move(struct real_backend *backend, cau_msec now)
+void bans_parse(struct bans *bans, const struct cib *cib, const struct services *services)
 {
-    if (!bans_are_pending(backend) || backend->ban_n != 0 || now < backend->ban_again) {
-        return;
-    }
-    backend->ban_node = backend_speaker(backend);
-    backend->ban_again = now + RETRY_MS;
-    if (backend->ban_node == CAU_NO_NODE || real_view_snapshot(backend->view) == NULL) {
-        return;
-    }
-    CAU_AT_END(guard_clear) struct guard guard;
-    real_view_init_guard(backend->view, &guard, now);
-    for (uint32_t i = 0; backend->ban_n == 0 && i < guard.snapshot->node_count; i++) {
-        send_changes(backend, &guard, i);
+    CIB_EACH(location, cib->constraints)
+    {
+        bool is_further_set =
+            bans->count > 0 && streq(bans->list[bans->count - 1].id, location->id);
+        if (location->relation != CIB_LOCATION || !ban_is_ours(location->id) || is_further_set) {
+            continue;
+        }
+        const char *legacy_fields = skip_prefix(location->id, LEGACY_BAN_PREFIX);
+        struct ban ban =
+            starts_with(location->id, BAN_PREFIX)
+                ? ban_parse(cib, services, location->id, location->node, kind_of(location))
+            : legacy_fields != NULL ? parse_legacy_ban(location, legacy_fields)
+                                    : parse_hold(cib, services, location);
+        if (ban.service != NULL && ban.node != NULL) {
+            *ARRAY_APPEND(bans->list, bans->count) = ban;
+        }
     }
 }
 
-void bans_on_end(struct real_backend *backend)
+const struct ban *bans_find(const struct bans *bans, const char *service, const char *node)
 {
-    backend->ban_n = 0;
-    backend->ban_again = backend_now(backend) + RETRY_MS;
-}
-
-cau_msec bans_limit(const struct real_backend *backend)
-{
-    return bans_are_pending(backend) && backend->ban_n == 0 ? backend->ban_again : CAU_NEVER;
+    const struct ban *found = NULL;
+    for (uint32_t i = 0; i < bans->count; i++) {
+        const struct ban *ban = &bans->list[i];
+        if (streq(ban->service, service) && streq(ban->node, node) &&
+            (found == NULL || starts_with(ban->id, BAN_PREFIX))) {
+            found = ban;
+        }
+    }
+    return found;
 }

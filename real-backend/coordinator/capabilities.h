@@ -95,6 +95,17 @@ void daemons_compare(struct losses *ret, const struct guard *guard, uint32_t nod
 void daemons_add_unnoted_facts(const struct guard *guard, const struct snapshot_node *node,
                                struct cau_node_facts *facts);
 
+/* ---- links.c ---- */
+
+/* Adds the node's Corosync links to a baseline, if it has several. */
+void links_record(struct readings *baseline, const struct readings *results);
+
+void links_compare(struct losses *ret, const struct guard *guard, uint32_t node);
+
+/* Describes the links that do not connect to a peer which another link reaches; malloc'd, or NULL
+ * if there is none. */
+char *links_describe_down(const struct snapshot *snapshot, const struct readings *results);
+
 /* ---- hosting.c ---- */
 
 /* Adds the node's placement attributes to a baseline. */

@@ -15,6 +15,7 @@
 #define REAL_CLUSTER_H
 
 #include "core/time.h"
+#include "real-backend/protocol/kind.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -33,13 +34,14 @@ struct real_cluster {
     char *helper; /* caucus-node on this machine: what is run here and copied there */
     size_t contact_count, address_count;
     cau_msec large_look_ms; /* of the look before a run */
-    bool clusterless;       /* --backend local */
+    enum cluster_kind kind;
+    bool detects_kind; /* no --backend was given, so `kind` is a first guess */
 };
 
 /* Return 0, or an exit code (64 wrong use, 65 bad file, 69 no testbed) with a sentence (malloc'd).
- * `credential` is USER[:KEYFILE] or NULL. */
+ * `credential` is USER[:KEYFILE] or NULL, and `backend` is the value of --backend or NULL. */
 int real_cluster_init(struct real_cluster *ret, const char *spelled, const char *credential,
-                      bool clusterless, char **reterr_why);
+                      const char *backend, char **reterr_why);
 void real_cluster_done(struct real_cluster *cluster);
 
 /* Is it written as a file? Is it `local` or `testbed`? */

@@ -8,9 +8,8 @@
 
 #include "core/services/agents.h"
 #include "core/util/strv.h"
-#include "real-backend/coordinator/guard_hold.h"
+#include "real-backend/coordinator/ban_request.h"
 #include "real-backend/coordinator/marks/marks.h"
-#include "real-backend/coordinator/services/copies.h"
 #include "real-backend/coordinator/services/enqueue.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 
@@ -36,7 +35,22 @@ static bool send_in_or_out(struct real_backend *backend, struct op *op, struct w
     request.node_id = node->id;
     request.away = (const char *const *)away.list;
     request.away_count = away.count;
-    return request_send_to(backend, op, backend_speaker(backend), &request, OP_SENT);
+    uint32_t actor = backend_speaker(backend);
+    if (real_kinds[backend->options.cluster->kind].acts_on_node) {
+        if (!real_view_reachable(backend->view, op->action.node)) {
+            return false;
+        }
+        if (!real_view_lacks_store(backend->view, op->action.node)) {
+            actor = op->action.node;
+        } else {
+            if (request.verb == WIRE_RESUME && actor != CAU_NO_NODE) {
+                link_send(&backend->links[op->action.node],
+                          &request); /* snapshots show its effect */
+            }
+            request.name = PATRONI_RECORD_ONLY;
+        }
+    }
+    return request_send_to(backend, op, actor, &request, OP_SENT);
 }
 
 /* ---- SUSPEND ---- */
@@ -140,7 +154,23 @@ static bool retry_without_trial_move(struct op *op)
     return had_move;
 }
 
-/* Asks the guard, then writes standby and note. `after` is the what-if, or NULL. */
+/* Names the successor of the node's primary, for a node that hands it over itself. Without one, the
+ * primary is stopped only if the guard has accepted that. Returns false if there is nothing to
+ * name.
+ */
+static bool find_candidate(const struct guard *guard, const struct snapshot_node *node,
+                           bool may_stop, struct wire_pair *ret)
+{
+    CAU_AT_END(services_clear) struct services after = {0};
+    real_kinds[guard->snapshot->kind].predict(&after, guard, node, false);
+    const struct service_instance *next = service_primary(after.list);
+    *ret = (struct wire_pair){PATRONI_CANDIDATE,
+                              next != NULL ? snapshot_find_node(guard->snapshot, next->node)->copy
+                                           : ""};
+    return streq(node->copy, guard->snapshot->patroni.leader) && (next != NULL || may_stop);
+}
+
+/* Asks the guard, then writes standby, note and bans. `after` is the what-if, or NULL. */
 static bool judge_and_send(struct real_backend *backend, struct op *op,
                            const struct snapshot_node *node, const struct services *after)
 {
@@ -173,26 +203,40 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
         struct wire_request request = {.verb = WIRE_DEMOTING, .limit_s = limit_seconds(left)};
         link_send(link, &request); /* nobody waits for it: the drain is only slower without */
     }
+    CAU_AT_END(ban_writes_clear) struct ban_writes bans = {0};
+    if (op->action.bans_copies) {
+        ban_writes_add_drain(&bans, &guard, (uint32_t)(node - snapshot->nodes), after,
+                             backend_now(backend));
+    }
     struct wire_pair move = {0};
-    bool has_move = after != NULL && find_trial_move(backend, op, node, &move);
+    bool may_stop = after != NULL || guard_is_single(snapshot);
+    bool has_move = real_kinds[snapshot->kind].acts_on_node
+                        ? find_candidate(&guard, node, may_stop, &move)
+                        : after != NULL && find_trial_move(backend, op, node, &move);
     return send_in_or_out(
         backend, op,
         (struct wire_request){.verb = WIRE_SUSPEND,
                               .arguments = &move,
                               .argument_count = has_move,
+                              .bans = bans.list,
+                              .ban_count = bans.count,
                               .mode = link->undrained ? WIRE_MAINTENANCE : WIRE_STANDBY,
                               .text = note});
 }
 
-/* Is another drain between its what-if and the moment when the speaker's CIB shows its standby? */
+/* Is another drain between its what-if and the moment when the speaker's CIB shows its standby?
+ * A node that hands over its primary itself has chosen the successor, so that must be over too. */
 static bool other_drain_begins(const struct real_backend *backend, const struct op *self)
 {
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
     for (const struct op *op = backend->ops; op != NULL; op = op->next) {
         if (op == self || op->action.kind != CAU_ACT_SUSPEND) {
             continue;
         }
         const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
-        bool shown = node == NULL || node->facts.standby == CAU_STANDBY_OURS;
+        bool shown = node == NULL || (node->facts.standby == CAU_STANDBY_OURS &&
+                                      !(real_kinds[snapshot->kind].acts_on_node &&
+                                        has_primary(snapshot, node->name, is_measured)));
         if (op->step == OP_WHAT_IF || (!shown && (op->step == OP_SENT || op->step == OP_WATCHED))) {
             return true;
         }
@@ -225,6 +269,15 @@ bool drain_suspend(struct real_backend *backend, struct op *op)
     if (!is_guarded(op, node) || node->facts.role_fixed != 0 || guard_is_single(snapshot)) {
         return judge_and_send(backend, op, node, NULL);
     }
+    op->probed = false;
+    if (other_drain_begins(backend, op)) {
+        return false;
+    }
+    if (real_kinds[snapshot->kind].predict != NULL) {
+        op->action.target = 0;
+        drain_on_what_if(backend, op, &(struct wire_said){0});
+        return true;
+    }
     struct wire_request request = {.verb = WIRE_WHAT_IF, .node = node->name, .node_id = node->id};
     struct wire_pair move = {0};
     if (find_trial_move(backend, op, node, &move)) {
@@ -233,9 +286,7 @@ bool drain_suspend(struct real_backend *backend, struct op *op)
     } else {
         op->action.target = 0;
     }
-    op->probed = false;
-    return !other_drain_begins(backend, op) &&
-           request_send_to(backend, op, backend_speaker(backend), &request, OP_WHAT_IF);
+    return request_send_to(backend, op, backend_speaker(backend), &request, OP_WHAT_IF);
 }
 
 /* A node's report on replication is fresh only in the answer to a LOOK. False: none is needed, or
@@ -252,13 +303,27 @@ static bool probe_replication(struct real_backend *backend, struct op *op,
     return request_send_to(backend, op, op->action.node, &look, OP_WHAT_IF);
 }
 
+/* Returns whether it is known what the drain would do. */
+static bool predict(struct services *ret, const struct real_backend *backend, const struct op *op,
+                    const struct snapshot_node *node)
+{
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    if (real_kinds[snapshot->kind].predict == NULL) {
+        return services_parse_what_if(ret, op->simulate) == 0;
+    }
+    CAU_AT_END(guard_clear) struct guard guard;
+    guard_init(&guard, real_view_rules(backend->view), snapshot);
+    real_kinds[snapshot->kind].predict(ret, &guard, node, false);
+    return true;
+}
+
 void drain_on_what_if(struct real_backend *backend, struct op *op, const struct wire_said *reply)
 {
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
     const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
     CAU_AT_END(services_clear) struct services after = {0};
     op->step = OP_QUEUED;
-    if (node == NULL || services_parse_what_if(&after, op->simulate) != 0) {
+    if (node == NULL || !predict(&after, backend, op, node)) {
         if (retry_without_trial_move(op)) {
             return;
         }
@@ -358,25 +423,6 @@ static bool waits_for_startup(struct real_backend *backend, struct op *op)
     return true;
 }
 
-/* Returns false while the standby may not end, because an outdated copy lacks its ban. */
-static bool choose_holds(struct hold_changes *changes, struct real_backend *backend,
-                         const struct op *op, const struct snapshot_node *node)
-{
-    CAU_AT_END(guard_clear) struct guard guard;
-    real_view_init_guard(backend->view, &guard, backend_now(backend));
-    if (op->action.hold == CAU_HOLD_RELEASE) {
-        guard_hold_release(changes, &guard, node);
-    }
-    if (node->facts.standby != CAU_STANDBY_OURS) {
-        return true;
-    }
-    if (op->action.hold == CAU_HOLD_SET) {
-        guard_hold_set(changes, &guard, node);
-    }
-    guard_require_primaries(changes, &guard, node);
-    return !guard_any_ban_differs(&guard, (uint32_t)(node - guard.snapshot->nodes));
-}
-
 bool drain_resume(struct real_backend *backend, struct op *op)
 {
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
@@ -390,24 +436,10 @@ bool drain_resume(struct real_backend *backend, struct op *op)
         return true;
     }
     bool ours = node->facts.standby == CAU_STANDBY_OURS;
-    if (!ours && op->action.hold == CAU_HOLD_SET &&
-        real_view_snapshot_at(backend->view) < link->suspend_ended_at) {
-        return false; /* the holds depend on a note that only the next snapshot can show */
-    }
     bool draws = op->action.mode == CAU_FAILBACK_KEEP_PROMOTED;
-    CAU_AT_END(hold_changes_clear) struct hold_changes holds = {0};
-    if (!choose_holds(&holds, backend, op, node)) {
-        return false;
-    }
     /* Somebody else's standby stays, also if the helper is called to clear failures. */
     if ((node->facts.standby == CAU_STANDBY_OTHER && !op->action.clear_failures) ||
-        (!ours && op->action.mode == CAU_FAILBACK_LATER && op->action.hold == CAU_HOLD_RELEASE) ||
         (draws && !ours && *node->away == '\0' && !snapshot->constraints_left)) {
-        if (holds.releases.count > 0) {
-            struct wire_request release = {.verb = WIRE_RELEASE};
-            hold_changes_fill(&holds, &release);
-            return send_in_or_out(backend, op, release);
-        }
         op_finish(op, CAU_RC_OK, 0);
         return true;
     }
@@ -429,7 +461,6 @@ bool drain_resume(struct real_backend *backend, struct op *op)
         .clear = snapshot->constraints_left,
         .clear_failures = op->action.clear_failures && node->facts.member && node->facts.clean,
         .limit_s = limit_seconds(left)};
-    hold_changes_fill(&holds, &request);
     if (!send_in_or_out(backend, op, request)) {
         return false;
     }
@@ -443,10 +474,11 @@ bool drain_refuses_to_leave(struct real_backend *backend, struct op *op)
 {
     const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
-    const struct service *dlm = node == NULL || !node->undrained || guard_is_single(snapshot)
-                                    ? NULL
-                                    : services_dlm_on(&snapshot->services, node->name);
-    if (dlm == NULL) {
+    const struct service *dlm =
+        node != NULL ? services_dlm_on(&snapshot->services, node->name) : NULL;
+    if (dlm == NULL ||
+        !cau_departure_is_fenced((struct cau_departure){
+            .undrained = node->undrained, .alone = guard_is_single(snapshot), .runs_dlm = true})) {
         return false;
     }
     char *message = xasprintf("dlm (%s) is active there, so the node would be fenced as soon as "

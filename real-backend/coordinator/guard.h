@@ -26,6 +26,8 @@ struct guard_rules {
                            const char *node);
     /* See capabilities.h. The function and its result may be NULL. */
     const struct measurements *(*measurements)(const void *ctx, const char *node);
+    /* Does the node report its storage as degraded? The function may be NULL. */
+    bool (*is_storage_degraded)(const void *ctx, const char *node);
     const struct marks *marks;         /* for the baselines of marked nodes; may be NULL */
     const struct copy_tracker *copies; /* see services/copies.h; may be NULL */
     const void *ctx;

@@ -65,8 +65,11 @@ uint32_t backend_speaker(const struct real_backend *backend)
     if (speaker != CAU_NO_NODE && link_up(&backend->links[speaker])) {
         return speaker;
     }
+    bool any_will_do = !real_kinds[backend->options.cluster->kind].acts_on_node;
     for (uint32_t i = 0; i < backend->link_count; i++) {
-        if (link_up(&backend->links[i])) {
+        bool has_store =
+            real_view_reachable(backend->view, i) && !real_view_lacks_store(backend->view, i);
+        if (link_up(&backend->links[i]) && (any_will_do || has_store)) {
             return i;
         }
     }

@@ -117,12 +117,26 @@ static void explain(struct real_backend *backend, struct link *link, const struc
     }
     link->needed.failed = facts.service_failed != 0;
     /* The warning comes first, because a long detail is cut off. */
-    CAU_OWNED char *detail = xasprintf(
-        "%s%s%s", guard_primary_is_missing(guard, node) ? FORMER_PRIMARY : "", text.data,
-        facts.lacks == CAU_WHY_NONE && facts.daemons == CAU_WHY_NONE ? " (see `crm_mon -1rf`)"
-                                                                     : "");
+    CAU_OWNED char *hint =
+        xasprintf(" (see `%s`)", real_kinds[guard->snapshot->kind].show_services);
+    CAU_OWNED char *detail =
+        xasprintf("%s%s%s", guard_primary_is_missing(guard, node) ? FORMER_PRIMARY : "", text.data,
+                  facts.lacks == CAU_WHY_NONE && facts.daemons == CAU_WHY_NONE ? hint : "");
     needed_set_detail(backend, link, detail);
     link->needed.explains = facts.service_down == 0; /* an outage remains the cause of the stop */
+}
+
+/* Keeps the error of ssh as a detail while a member cannot be reached. For a node that has left the
+ * cluster, it would add nothing. */
+static void explain_connection(struct link *link, const struct snapshot_node *node)
+{
+    struct real_texts *texts = link->backend->options.texts;
+    const char *detail = node->facts.member ? wire_text(link->down_why) : "", *before, *log;
+    real_texts_failure(&(struct cau_names){.data = texts}, link->node, CAU_FAILURE_CONNECTION,
+                       &before, &log);
+    if (!streq(detail, before)) {
+        real_texts_failed(texts, link->node, CAU_FAILURE_CONNECTION, detail, NULL);
+    }
 }
 
 void needed_move(struct real_backend *backend)
@@ -136,7 +150,8 @@ void needed_move(struct real_backend *backend)
     for (uint32_t i = 0; i < backend->link_count; i++) {
         struct link *link = &backend->links[i];
         const struct snapshot_node *node = real_view_node(backend->view, i);
-        if (node != NULL && guard_wants_what_if(&guard, node)) {
+        if (node != NULL && real_kinds[snapshot->kind].has_cib &&
+            guard_wants_what_if(&guard, node)) {
             ask(backend, link, node);
         } else {
             link->needed.n = 0; /* a late answer would be about an outage that is over */
@@ -147,6 +162,7 @@ void needed_move(struct real_backend *backend)
         }
         measure_move(link, &guard, node);
         failed_units_report(link, &guard, node);
+        explain_connection(link, node);
         if (!explain_failed_stop(link, node)) {
             explain(backend, link, &guard, node);
         }

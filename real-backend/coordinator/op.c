@@ -338,10 +338,6 @@ bool op_take(struct real_backend *backend, struct cau_event *ret)
     if (op->action.kind == CAU_ACT_INSTALL) {
         real_view_stack_stopped(backend->view, op->action.node, false);
     }
-    if (op->action.kind == CAU_ACT_SUSPEND &&
-        (op->result.code == CAU_RC_CANCELED || op->result.code == CAU_RC_UNKNOWN)) {
-        backend->links[op->action.node].suspend_ended_at = backend_now(backend);
-    }
     op->result.updates = op->updates;
     op->result.update_count = op->update_count;
     *ret =

@@ -12,6 +12,7 @@
 #include "core/cli/options.h"
 #include "real-backend/coordinator/cluster.h"
 #include "real-backend/coordinator/guard.h"
+#include "real-backend/coordinator/kind.h"
 #include "real-backend/coordinator/snapshot.h"
 #include "real-backend/coordinator/texts.h"
 
@@ -66,6 +67,8 @@ struct real_options {
      * installation has failed there. May be NULL. */
     void (*list_used)(void *ctx, const struct snapshot *snapshot, const char *node,
                       const char *service, struct strv *ret);
+    /* Sets must_keep_old and may_lack_old for the staging on a node. May be NULL. */
+    void (*demand_old_packages)(void *ctx, const char *node, struct wire_packages *ret);
     const char *rolls_back;  /* the RunId that this run undoes, or NULL */
     const char *selection;   /* its Query and Exclude, as in struct marks; or NULL */
     const char *plan_digest; /* of the saved plan that it follows, or NULL */
@@ -121,9 +124,18 @@ struct real_answer {
     char *contact;                   /* who answered: a destination */
     cau_msec ahead; /* how far its clock is ahead of ours, at least; negative: behind */
     struct cau_pool pool;
+    bool suggests_patroni; /* after a failure: a contact runs that instead of Pacemaker */
 };
 int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
                      struct real_answer *ret, char **reterr_why);
+
+/* The same for a command's first contact. It also detects the kind of cluster if that was not
+ * given, and learns the addresses. */
+int real_discover_cluster(struct real_cluster *cluster, cau_msec patience_ms,
+                          struct real_answer *ret, char **reterr_why);
+
+/* Adds the snapshot's address of each node that ssh cannot find by its name. */
+void real_cluster_learn_addresses(struct real_cluster *cluster, const struct snapshot *snapshot);
 void real_answer_done(struct real_answer *answer);
 
 /* `ahead` of a look that was asked for and heard at these moments of our clock. A slow one is old

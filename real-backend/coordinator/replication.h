@@ -15,7 +15,7 @@
 enum cau_evidence guard_evidence(const struct guard *guard, const struct service *service,
                                  char **ret_why);
 
-/* Is it measured now, or was it at an earlier drain of this run? */
+/* Is it measured now, or was it at an earlier drain of this run, or at one whose ban is left? */
 bool guard_is_measured(const struct guard *guard, const struct service *service);
 
 /* Is the replica on that node in sync? */

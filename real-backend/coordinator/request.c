@@ -2,6 +2,7 @@
  * backend.h. */
 #include "core/util/alloc.h"
 #include "real-backend/coordinator/backend.h"
+#include "real-backend/coordinator/ban_request.h"
 #include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/reply.h"
 #include "real-backend/node/plugin/plugin.h"
@@ -48,11 +49,11 @@ static bool send_lock_read(struct real_backend *backend, struct op *op)
 }
 
 /* A view may show a node back in service while its helper still clears up behind the resume, which
- * it may only do under the lock. Acknowledgements and bans need the lock too. */
+ * it may only do under the lock. Acknowledgements need the lock too. */
 static bool clears_up(const struct real_backend *backend, const struct op *unlock)
 {
     cau_msec limit = unlock->action.deadline - CLEAR_UP_LEFT_MS;
-    bool any = backend->ack_n != 0 || bans_are_pending(backend);
+    bool any = backend->ack_n != 0;
     for (const struct op *op = backend->ops; op != NULL; op = op->next) {
         any = any || (op->action.kind == CAU_ACT_RESUME && op->step == OP_SENT);
     }
@@ -165,8 +166,8 @@ static bool send_restart(struct real_backend *backend, struct op *op)
 
 static bool send_install(struct real_backend *backend, struct op *op)
 {
-    bool stops_stack =
-        op->action.mode == CAU_INSTALL_STACK_STOPPED && !backend->options.cluster->clusterless;
+    bool stops_stack = op->action.mode == CAU_INSTALL_STACK_STOPPED &&
+                       real_kinds[backend->options.cluster->kind].has_cib;
     if (stops_stack && drain_refuses_to_leave(backend, op)) {
         return true;
     }
@@ -253,6 +254,7 @@ bool request_send(struct real_backend *backend, struct op *op)
         [CAU_ACT_SAVE_REPORT] = send_report,
         [CAU_ACT_RAISE_LEVEL] = send_raise,
         [CAU_ACT_GATE] = gate_ask,
+        [CAU_ACT_BAN] = ban_request_send,
     };
     return sends[op->action.kind](backend, op);
 }
@@ -284,10 +286,13 @@ static void take_lock(struct real_backend *backend, struct op *op, const struct 
     if (known && said->lock != NULL && !wire_lock_scan(said->lock, &result->lock)) {
         backend_say(
             backend, CAU_NO_NODE,
-            xasprintf("the lock in the cluster is not a valid Caucus lock: \"%.80s\"", said->lock));
+            xasprintf("the lock in the cluster is not a valid Caucus lock: \"%.80s\"; if no run is "
+                      "in progress, delete the cluster property caucus-lock",
+                      said->lock));
         op_finish(op, read ? CAU_RC_FAILED : CAU_RC_UNKNOWN, 0);
         return;
     }
+    result->seen_epoch = read ? real_view_seen_epoch(backend->view) : 0;
     if (read && said->code == CAU_RC_OK && wire_text(said->progress)[0] != '\0') {
         cau_replace(&op->progress, wire_base64_read(said->progress, &result->progress_size));
         result->progress = op->progress;

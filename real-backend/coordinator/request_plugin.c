@@ -29,7 +29,8 @@ static void collect_asked(struct real_backend *backend, struct op *op)
         const struct wire_update *update =
             real_texts_get_for_node(backend->options.texts, op->action.node, ids[i]);
         if (update != NULL) {
-            op->asked[op->asked_count++] = *update;
+            op->asked[op->asked_count] = *update;
+            op->asked[op->asked_count++].advisories = NULL; /* they may be long */
         }
     }
 }
@@ -64,6 +65,9 @@ bool request_plugin_send(struct real_backend *backend, struct op *op)
         .stop_stack = action->kind == CAU_ACT_INSTALL && action->mode == CAU_INSTALL_STACK_STOPPED,
         .skip_checks = scan && options->skip_checks};
     request.packages.keep_old = options->escapes != NULL && options->escapes->keep_old_packages;
+    if (action->kind == CAU_ACT_STAGE && options->demand_old_packages != NULL) {
+        options->demand_old_packages(options->ctx, request.node, &request.packages);
+    }
     CAU_AT_END(withhold_clear) struct withheld_scan narrowed = {0};
     if (scan) {
         request.pin_count = real_texts_pins(options->texts, action->plugin, &request.pins);
@@ -162,6 +166,10 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
     }
     uint64_t id = real_texts_add(backend->options.texts, op->action.plugin, update);
     real_texts_add_for_node(backend->options.texts, op->action.node, id, update);
+    if (op->action.kind == CAU_ACT_STAGE) {
+        real_texts_add_staged_advisories(backend->options.texts, op->action.node, id,
+                                         update->advisories);
+    }
     if (update->outcome == CAU_UPDATE_FAILED || update->outcome == CAU_UPDATE_CANCELED) {
         real_texts_failed(backend->options.texts, op->action.node, id, update->description,
                           update->log);

@@ -30,6 +30,7 @@ struct service_instance {
     uint8_t role;  /* enum service_role */
     bool managed, blocked;
     bool awaits_demotion; /* it has failed, and may still be promoted */
+    bool is_silent;       /* it does not answer, although its cluster has not noticed that yet */
 };
 
 /* A failed start, promotion or monitor that a host has on record. */
@@ -65,12 +66,13 @@ struct service {
     bool demoted;  /* by target-role=Unpromoted */
 
     /* From the configuration; zero in a what-if. */
-    bool elects_late;       /* its agent scores a successor only when the primary is gone */
-    bool waits_for_copies;  /* as in cau_service */
-    bool stateless;         /* by stateless.def, or by the meta-attribute SERVICE_STATELESS */
-    bool follows_attribute; /* a location rule prefers the nodes with some value of an attribute */
-    int32_t stickiness;     /* of a plain one; a guest's includes its connection's */
-    cau_msec monitor_ms;    /* promotable: each role's shortest monitor interval, then the longer */
+    bool elects_late;        /* its agent scores a successor only when the primary is gone */
+    uint16_t protection;     /* as in cau_service */
+    bool stateless;          /* by stateless.def, or by the meta-attribute SERVICE_STATELESS */
+    bool follows_attribute;  /* a location rule prefers the nodes with some value of an attribute */
+    uint32_t server_minimum; /* instances that commits need, if the configuration decides; or 0 */
+    int32_t stickiness;      /* of a plain one; a guest's includes its connection's */
+    cau_msec monitor_ms; /* promotable: each role's shortest monitor interval, then the longer */
     cau_msec timeout_ms[CIB_ACTIONS]; /* 0 where it cannot be promoted or cannot migrate */
 };
 

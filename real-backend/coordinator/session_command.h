@@ -12,7 +12,7 @@
 #define SESSION_REMEDY "; fix it with: "
 
 /* Starts the helper. Exit status 126 or 127: it is not there. */
-char *session_start_command(const struct real_helper *helper, bool clusterless);
+char *session_start_command(const struct real_helper *helper, enum cluster_kind kind);
 
 /* Stores the helper, whose `size` bytes come on standard input. */
 char *session_copy_command(const struct real_helper *helper, size_t size);

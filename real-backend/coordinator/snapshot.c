@@ -198,6 +198,7 @@ void snapshot_done(struct snapshot *snapshot)
         free(node->mark);
         free(node->node_state);
         free(node->failed_stop);
+        free(node->address);
         readings_clear(&node->placement);
         readings_clear(&node->found);
     }
@@ -208,9 +209,9 @@ void snapshot_done(struct snapshot *snapshot)
     }
     services_clear(&snapshot->services);
     services_clear(&snapshot->planned);
-    free(snapshot->holds.list);
-    free(snapshot->holds.bans);
+    free(snapshot->bans.list);
     cib_clear(&snapshot->cib);
+    cau_pool_done(&snapshot->pool);
     free(snapshot->nodes);
     free(snapshot->roles);
     free(snapshot->cluster_name);

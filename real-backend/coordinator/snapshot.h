@@ -6,9 +6,10 @@
 
 #include "core/event.h"
 #include "real-backend/cib/cib.h"
-#include "real-backend/coordinator/holds.h"
+#include "real-backend/coordinator/bans.h"
 #include "real-backend/coordinator/readings.h"
 #include "real-backend/coordinator/services.h"
+#include "real-backend/node/patroni/state.h"
 #include "real-backend/protocol/wire.h"
 
 /* A resource or group that a location constraint can name, or an instance of a clone. */
@@ -43,18 +44,28 @@ struct snapshot_node {
     bool fencing_pending;       /* by the fencer's history */
     bool qdevice_votes;         /* its QDevice daemon is alive and casts its vote */
     bool unlisted;              /* a member that Corosync's nodelist lacks: it has no votes */
+
+    /* Only in a Patroni cluster. */
+    const char *copy;      /* the name of its member of Patroni; or NULL */
+    char *address;         /* a host at which the others reach it; or NULL */
+    bool has_etcd;         /* a member with a vote */
+    bool lacks_vote;       /* that member does not answer */
+    bool presence_unknown; /* it counts as a member, but only if it can be reached */
 };
 
 struct snapshot {
-    struct cib cib;     /* empty without Pacemaker; `services` and `holds` borrow from it */
-    char *cluster_name; /* of the CIB, else of corosync.conf, else the first node's */
+    enum cluster_kind kind;
+    struct cib cib; /* empty without Pacemaker; `services` and `bans` borrow from it */
+    struct patroni_state patroni; /* zero in other kinds */
+    struct cau_pool pool;         /* of that, and of what borrows from it */
+    char *cluster_name;           /* of the CIB, else of corosync.conf, else the first node's */
     struct snapshot_node
         *nodes; /* in the CIB's order; remote and guest ones too, but no bundle's */
     struct snapshot_role *roles;
     uint32_t node_count, role_count;
     struct services services; /* as they are now */
     struct services planned;  /* as they will be when the scheduler has done what it wants to */
-    struct holds holds;
+    struct bans bans;
     struct cau_votes votes;
     uint32_t tie_breaker;         /* by configuration; an index into `nodes`, or CAU_NO_NODE */
     struct cau_observer observer; /* its node is an index into `nodes`, or CAU_NO_NODE */
@@ -74,7 +85,7 @@ struct snapshot {
     char *with_promoted;      /* roles that must stand where a promoted one does, apart by blanks */
     char *unwell;      /* resources that have failed or should run and do not, likewise; or NULL */
     char *fail_counts; /* "RESOURCE@NODE" of those that have one, likewise */
-    char *refusal;     /* the limit that the CIB exceeds, for people; or NULL */
+    char *refusal;     /* why it could not be read, for people; or NULL */
 };
 
 /* Reads what one member's tools printed. Returns 0, -EAGAIN when it is not whole (a tool did not
@@ -87,9 +98,11 @@ void snapshot_done(struct snapshot *snapshot);
  * make of that. Votes and quorum are left out. */
 int snapshot_read_file(struct snapshot *ret, const struct wire_cluster *cluster);
 
-/* The same of a whole look; `clusterless`: of the node's own store, for a machine without
- * Pacemaker, which is then a cluster of one, called like itself. */
-int snapshot_read_look(struct snapshot *ret, const struct wire_look *look, bool clusterless);
+/* The same of a single machine's own store. It is a cluster of one, called like itself. */
+int snapshot_read_machine(struct snapshot *ret, const struct wire_look *look);
+
+/* The same of a whole look at any kind of cluster (kind.c). */
+int snapshot_read_look(struct snapshot *ret, const struct wire_look *look, enum cluster_kind kind);
 
 /* The node of that name, or NULL. */
 struct snapshot_node *snapshot_find_node(const struct snapshot *snapshot, const char *name);

@@ -366,9 +366,10 @@ int snapshot_read(struct snapshot *ret, const struct wire_cluster *cluster)
 
 /* ---- without Pacemaker ---- */
 
-static int read_store(struct snapshot *ret, const struct wire_node *self,
-                      const struct wire_cluster *cluster)
+int snapshot_read_machine(struct snapshot *ret, const struct wire_look *look)
 {
+    const struct wire_node *self = &look->node;
+    const struct wire_cluster *cluster = &look->cluster;
     struct node_store store;
     CAU_AT_END(cau_pool_done) struct cau_pool pool = {0};
     CAU_OWNED char *why = NULL;
@@ -419,14 +420,4 @@ int snapshot_read_file(struct snapshot *ret, const struct wire_cluster *cluster)
     name_cluster(ret, nodelist);
     ret->tie_breaker = tie_breaker_of(ret, nodelist);
     return 0;
-}
-
-int snapshot_read_look(struct snapshot *ret, const struct wire_look *look, bool clusterless)
-{
-    *ret = (struct snapshot){.observer.node = CAU_NO_NODE, .tie_breaker = CAU_NO_NODE};
-    if (!look->has_cluster) {
-        return -EAGAIN;
-    }
-    return clusterless ? read_store(ret, &look->node, &look->cluster)
-                       : snapshot_read(ret, &look->cluster);
 }

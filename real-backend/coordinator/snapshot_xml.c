@@ -9,7 +9,7 @@
 #include "real-backend/cib/xml.h"
 #include "real-backend/coordinator/capabilities.h"
 #include "real-backend/coordinator/services/services_parse.h"
-#include "real-backend/node/cluster/hold.h"
+#include "real-backend/node/cluster/ban.h"
 #include "real-backend/node/cluster/store.h"
 
 #include <errno.h>
@@ -393,7 +393,7 @@ bool snapshot_is_banned(const struct snapshot *snapshot, const struct service *s
     CIB_EACH(ban, snapshot->cib.constraints)
     {
         if (cib_is_ban(ban) && ban->role == NULL && streq(ban->node, node) &&
-            service_is_named(service, ban->resource) && !starts_with(ban->id, BAN_PREFIX)) {
+            service_is_named(service, ban->resource) && !ban_is_ours(ban->id)) {
             return true;
         }
     }
@@ -492,10 +492,10 @@ static void read_trees(struct snapshot *ret, const xmlNode *mon, const xmlNode *
     read_status(ret);
     hosting_parse_attributes(ret);
     read_config(ret, &ret->cib);
-    holds_parse(&ret->holds, &ret->cib);
     read_roles(ret, xml_child(mon, "resources"), NULL);
     read_fail_counts(ret, xml_child(mon, "node_history"));
     services_apply_cib(ret);
+    bans_parse(&ret->bans, &ret->cib, &ret->services);
     read_unwell(ret, xml_child(mon, "resources"));
     services_parse_status(&ret->planned, xml_child(simulate, "revised_cluster_status"));
     drop_nowhere(ret);

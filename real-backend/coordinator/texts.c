@@ -6,6 +6,7 @@
 #define _GNU_SOURCE 1 /* tdestroy */
 #include "real-backend/coordinator/texts.h"
 
+#include "core/driver/advisories.h"
 #include "core/driver/rows.h"
 #include "core/util/alloc.h"
 #include "real-backend/node/plugin/plugin.h"
@@ -18,8 +19,9 @@
 
 struct known {
     struct wire_update update;
-    uint64_t id;   /* 0: no entry */
-    uint32_t node; /* CAU_NO_NODE: the entry for all nodes */
+    char *staged_advisories; /* see struct cau_package_change */
+    uint64_t id;             /* 0: no entry */
+    uint32_t node;           /* CAU_NO_NODE: the entry for all nodes */
     uint8_t plugin;
 };
 
@@ -65,7 +67,8 @@ struct line {
     const char *update, *name, *version, *title, *description;
     const char *pin;         /* a name whose version is `version`; NULL = not a pin */
     const char *cause, *log; /* of a failure; NULL = it is none */
-    const char *previous;
+    const char *previous, *advisories;
+    const char *staged_advisories;      /* a line of its own */
     const char *restriction, *approved; /* lines of their own */
     const struct ref *offered;
     uint64_t size;
@@ -93,6 +96,8 @@ static const struct cau_field list_line[] = {
     PLAIN(struct line, restriction, TEXT),
     PLAIN(struct line, approved, TEXT),
     PLAIN(struct line, security, BOOL),
+    PLAIN(struct line, advisories, TEXT),
+    PLAIN(struct line, staged_advisories, TEXT),
     PLAIN(struct line, size, UINT),
     PLAIN(struct line, restart, BOOL),
     PLAIN(struct line, long_restart_hint, BOOL),
@@ -159,6 +164,7 @@ static void insert(struct real_texts *texts, uint32_t node, uint64_t id, uint8_t
     entry->update.description = xstrdup(wire_text(update->description));
     entry->update.previous = copy_or_null(node != CAU_NO_NODE ? update->previous : NULL);
     entry->update.undo_obstacle = copy_or_null(node != CAU_NO_NODE ? update->undo_obstacle : NULL);
+    entry->update.advisories = copy_or_null(update->advisories);
     entry->update.log = NULL;
     entry->update.error = 0;
     entry->update.outcome = 0;
@@ -176,6 +182,7 @@ static void insert(struct real_texts *texts, uint32_t node, uint64_t id, uint8_t
                               .node = node,
                               .previous = entry->update.previous,
                               .security = update->security,
+                              .advisories = update->advisories,
                               .restart = update->restart,
                               .long_restart_hint = update->long_restart_hint,
                               .feature_set = update->feature_set,
@@ -208,6 +215,17 @@ void real_texts_add_for_node(struct real_texts *texts, uint32_t node, uint64_t i
 {
     if (update->previous != NULL && entry_of(texts, node, id) == NULL) {
         insert(texts, node, id, entry_of(texts, CAU_NO_NODE, id)->plugin, update);
+    }
+}
+
+void real_texts_add_staged_advisories(struct real_texts *texts, uint32_t node, uint64_t id,
+                                      const char *advisories)
+{
+    struct known *entry = entry_of(texts, node, id);
+    if (advisories != NULL && entry != NULL && entry->staged_advisories == NULL &&
+        !streq(entry->update.advisories, advisories)) {
+        entry->staged_advisories = xstrdup(advisories);
+        say(texts, &(struct line){.id = id, .node = node, .staged_advisories = advisories});
     }
 }
 
@@ -367,7 +385,8 @@ bool real_texts_fit(const struct wire_update *update)
     const char *const words[] = {update->id, update->name, update->version, update->title,
                                  update->previous};
     const char *const texts[] = {update->description, update->log, update->undo_obstacle};
-    bool fit = wire_text(update->id)[0] != '\0';
+    bool fit = wire_text(update->id)[0] != '\0' &&
+               strlen(wire_text(update->advisories)) <= CAU_ADVISORIES_MAX;
     for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         fit = fit && strlen(wire_text(words[i])) <= PLUGIN_WORD_MAX;
     }
@@ -458,6 +477,7 @@ static bool take_line(struct real_texts *texts, const struct line *line)
                                      .size = line->size,
                                      .previous = line->previous,
                                      .security = line->security,
+                                     .advisories = line->advisories,
                                      .restart = line->restart,
                                      .long_restart_hint = line->long_restart_hint,
                                      .feature_set = line->feature_set,
@@ -465,6 +485,10 @@ static bool take_line(struct real_texts *texts, const struct line *line)
         if (entry_of(texts, line->node, line->id) == NULL) {
             insert(texts, line->node, line->id, line->plugin, &update);
         }
+        return true;
+    }
+    if (line->staged_advisories != NULL) {
+        real_texts_add_staged_advisories(texts, line->node, line->id, line->staged_advisories);
         return true;
     }
     if (line->restriction != NULL) {
@@ -550,7 +574,10 @@ static void describe_package(const struct cau_names *self, uint32_t node, uint64
                                            .undo_obstacle = update->undo_obstacle,
                                            .size = update->size,
                                            .security = update->security,
+                                           .advisories = update->advisories,
                                            .restart = update->restart};
+        const struct known *entry = entry_of(self->data, node, id);
+        ret->staged_advisories = entry != NULL ? entry->staged_advisories : NULL;
     }
 }
 
@@ -584,6 +611,8 @@ static void free_entry(void *node)
     free_text(entry->update.description);
     free_text(entry->update.previous);
     free_text(entry->update.undo_obstacle);
+    free_text(entry->update.advisories);
+    free(entry->staged_advisories);
     free(entry);
 }
 

@@ -30,6 +30,9 @@ const struct wire_update *real_texts_get(const struct real_texts *texts, uint64_
  */
 void real_texts_add_for_node(struct real_texts *texts, uint32_t node, uint64_t id,
                              const struct wire_update *update);
+/* Adds what a download has revealed about that update. `advisories` may be NULL. */
+void real_texts_add_staged_advisories(struct real_texts *texts, uint32_t node, uint64_t id,
+                                      const char *advisories);
 /* That update, or else real_texts_get's. */
 const struct wire_update *real_texts_get_for_node(const struct real_texts *texts, uint32_t node,
                                                   uint64_t id);

@@ -3,8 +3,9 @@
 
 #include "core/util/owned.h"
 #include "core/util/strv.h"
+#include "core/votes.h"
 #include "real-backend/coordinator/capabilities.h"
-#include "real-backend/coordinator/guard_hold.h"
+#include "real-backend/coordinator/kind.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/services/copies.h"
 #include "real-backend/coordinator/services/starts.h"
@@ -37,7 +38,7 @@ struct seen {
     char *sbd;                  /* what is wrong with its SBD disks; NULL if it has none */
     struct services in_service; /* what would run if its standby ended; empty: not asked */
     struct measurements measurements;
-    uint64_t boot_id, lock_mark;
+    uint64_t boot_id, lock_mark, seen_epoch;
     struct departure departure;
     bool kernel_waits, old_kernel;
     bool up, looked, resolved, has_snapshot, chosen, spare;
@@ -45,7 +46,7 @@ struct seen {
     bool pending;       /* an installation or script of ours has no result yet */
     bool stack_stopped; /* by an installation of ours that is under way */
     bool stack_down;    /* it is busy, and its cluster tools do not answer */
-    bool startup_done, restart_needed, kernel_failed, busy, apart;
+    bool startup_done, restart_needed, kernel_failed, busy, apart, inhibited, lacks_store;
 };
 
 struct real_view {
@@ -62,7 +63,8 @@ struct real_view {
     cau_msec expected_ms; /* of a look, at least */
     cau_msec observed_at; /* when the last completed OBSERVE began */
     uint32_t speaker;
-    bool clusterless, told_any;
+    enum cluster_kind kind;
+    bool told_any;
 };
 
 /* ---- life ---- */
@@ -90,6 +92,17 @@ static bool predates_start(const void *ctx, const char *reporter, const char *se
     return false;
 }
 
+static bool is_storage_degraded(const void *ctx, const char *name)
+{
+    const struct real_view *view = ctx;
+    for (uint32_t i = 0; i < view->names->node_count; i++) {
+        if (streq(view->names->nodes[i], name)) {
+            return !real_view_reachable(view, i) || *real_view_storage(view, i) != '\0';
+        }
+    }
+    return false;
+}
+
 static const struct measurements *measurements_at(const void *ctx, const char *name)
 {
     const struct real_view *view = ctx;
@@ -102,7 +115,7 @@ static const struct measurements *measurements_at(const void *ctx, const char *n
 }
 
 struct real_view *real_view_new(const struct cau_names *names, const char *const *sites,
-                                bool clusterless)
+                                enum cluster_kind kind)
 {
     struct real_view *view = xcalloc(1, sizeof *view);
     size_t count = names->node_count;
@@ -110,11 +123,12 @@ struct real_view *real_view_new(const struct cau_names *names, const char *const
     view->sites = sites;
     view->rules = (struct guard_rules){.replication = replication_at,
                                        .predates_start = predates_start,
+                                       .is_storage_degraded = is_storage_degraded,
                                        .measurements = measurements_at,
                                        .marks = &view->marks,
                                        .copies = &view->copies,
                                        .ctx = view};
-    view->clusterless = clusterless;
+    view->kind = kind;
     view->speaker = CAU_NO_NODE;
     view->seen = xcalloc(count, sizeof *view->seen);
     view->facts = xcalloc(count, sizeof *view->facts);
@@ -199,7 +213,7 @@ void real_view_down(struct real_view *view, uint32_t node)
     seen->look_ms = 0;
     seen->resolved = true;
     seen->startup_done = seen->restart_needed = seen->busy = seen->stack_down = false;
-    seen->boot_id = seen->lock_mark = 0;
+    seen->boot_id = seen->lock_mark = seen->seen_epoch = 0;
     cau_replace(&seen->boot, NULL);
     cau_replace(&seen->storage, NULL);
 }
@@ -228,12 +242,15 @@ static void take_node(struct seen *seen, const struct wire_node *node, cau_msec 
     cau_replace(&seen->replication, xstrdup(wire_text(node->replication)));
     cau_replace(&seen->sbd, node->has_sbd_disks ? xstrdup(wire_text(node->sbd)) : NULL);
     seen->boot_id = boot_id;
+    seen->seen_epoch = node->seen_epoch;
     seen->restart_needed = node->restart_needed;
     seen->kernel_failed = node->kernel_failed;
     seen->kernel_waits = *wire_text(node->waiting_kernel) != '\0';
     seen->old_kernel = node->old_kernel;
     departure_on_boot(&seen->departure, boot_id, node->follows_shutdown);
     seen->apart = node->apart;
+    seen->lacks_store = node->lacks_store;
+    seen->inhibited = *wire_text(node->inhibitors) != '\0';
     seen->busy = wire_text(node->busy)[0] != '\0';
     seen->stack_down = seen->stack_down && seen->busy;
     seen->looked = seen->resolved = true;
@@ -260,28 +277,33 @@ void real_view_look(struct real_view *view, uint32_t node, const struct wire_loo
     if (!look->has_cluster || !real_view_watches(view, node)) {
         return;
     }
-    if (seen->busy && !view->clusterless && *wire_text(look->cluster.cib) == '\0' &&
+    if (seen->busy && real_kinds[view->kind].has_cib && *wire_text(look->cluster.cib) == '\0' &&
         *wire_text(look->cluster.quorum) == '\0') {
         seen->stack_down = true;
         drop_snapshot(seen);
         return;
     }
     seen->look_ms = look->age_ms;
-    int rc = snapshot_read_look(&snapshot, look, view->clusterless);
+    int rc = snapshot_read_look(&snapshot, look, view->kind);
     cau_replace(&seen->refusal, rc == -EFBIG ? xstrdup(snapshot.refusal) : NULL);
     if (rc < 0) {
         snapshot_done(&snapshot);
         seen->bad_since = cau_msec_min(seen->bad_since, now);
         return;
     }
+    if (look->cluster.quorum_after == 0) { /* the node does not time the changes of the votes */
+        seen->votes_before = seen->has_snapshot ? seen->snapshot_at : INT64_MIN;
+        seen->votes_after = seen_at;
+    } else {
+        seen->votes_before = look->cluster.quorum_before == 0
+                                 ? INT64_MIN
+                                 : look->cluster.quorum_before + (seen_at - look->at);
+        seen->votes_after = look->cluster.quorum_after + (seen_at - look->at);
+    }
     drop_snapshot(seen);
     seen->snapshot = snapshot;
     seen->has_snapshot = true;
     seen->snapshot_at = seen_at;
-    seen->votes_before = look->cluster.quorum_before == 0
-                             ? INT64_MIN
-                             : look->cluster.quorum_before + (seen_at - look->at);
-    seen->votes_after = look->cluster.quorum_after + (seen_at - look->at);
     seen->bad_since = CAU_NEVER;
 }
 
@@ -342,7 +364,8 @@ static int worth(const struct real_view *view, uint32_t node, uint32_t other, ca
     bool quorate = seen->has_snapshot ? seen->snapshot.observer.quorate
                                       : member && (snapshot == NULL || snapshot->observer.quorate);
     bool elsewhere = other != CAU_NO_NODE && strcmp(site_of(view, node), site_of(view, other)) != 0;
-    return (seen->up || !seen->resolved) && !seen->stack_stopped && !seen->stack_down
+    return (seen->up || !seen->resolved) && !seen->stack_stopped && !seen->stack_down &&
+                   !seen->lacks_store
                ? 32 * quorate + 16 * !bad + 8 * !out + 4 * member + 2 * elsewhere + seen->chosen
                : -1;
 }
@@ -442,21 +465,6 @@ bool real_view_needs_report(const struct real_view *view, uint32_t node)
 
 /* ---- the view ---- */
 
-/* The strictest of what two members of one partition say: they can disagree for good. */
-static void merge_votes(struct cau_votes *votes, const struct cau_votes *other)
-{
-    votes->auto_tie_breaker = votes->auto_tie_breaker && other->auto_tie_breaker &&
-                              votes->expected == other->expected && votes->needed == other->needed;
-    votes->two_node = votes->two_node && other->two_node;
-    votes->last_man_standing = votes->last_man_standing || other->last_man_standing;
-    votes->allow_downscale = votes->allow_downscale || other->allow_downscale;
-    votes->expected = MAX(votes->expected, other->expected);
-    votes->needed = MAX(votes->needed, other->needed);
-    votes->members = MAX(votes->members, other->members);
-    votes->total = MIN(votes->total, other->total);
-    votes->witness = MIN(votes->witness, other->witness);
-}
-
 static bool same_observers(const struct cau_view *a, const struct cau_view *b)
 {
     for (uint32_t i = 0; i < a->observer_count && i < b->observer_count; i++) {
@@ -511,7 +519,7 @@ static uint8_t find_observers(const struct real_view *view, uint32_t ret[CAU_OBS
 static void join_cluster(struct real_view *view, struct cau_view *ret)
 {
     uint32_t observers[CAU_OBSERVERS_MAX];
-    bool quorate = true;
+    struct cau_quorum_facts all = {0};
     ret->observer_count = find_observers(view, observers);
     view->speaker = ret->observer_count > 0 ? observers[0] : CAU_NO_NODE;
     for (uint8_t i = 0; i < ret->observer_count; i++) {
@@ -520,19 +528,19 @@ static void join_cluster(struct real_view *view, struct cau_view *ret)
         ret->observers[i] = snapshot->observer;
         ret->observers[i].node = observers[i];
         ret->seen_at = i == 0 ? seen->snapshot_at : cau_msec_min(ret->seen_at, seen->snapshot_at);
+        const struct cau_quorum_facts own =
+            cau_quorum_facts_from_votes(&snapshot->votes, snapshot->observer.quorate);
         if (i == 0) {
-            ret->votes = snapshot->votes;
+            all = own;
             ret->request = snapshot->request;
             ret->cluster_maintenance = snapshot->maintenance;
             ret->idle = snapshot->idle;
             ret->lock_epoch = snapshot->lock.epoch;
-            quorate = snapshot->observer.quorate;
         } else if (snapshot->observer.ring == ret->observers[0].ring) {
-            merge_votes(&ret->votes, &snapshot->votes);
-            quorate = quorate && snapshot->observer.quorate;
+            cau_quorum_facts_merge(&all, &own);
         }
     }
-    ret->votes.total = quorate ? ret->votes.total : 0;
+    ret->votes = cau_quorum_facts_to_votes(&all);
 }
 
 static bool is_sbd_lost(const struct real_view *view, const struct seen *seen)
@@ -542,7 +550,7 @@ static bool is_sbd_lost(const struct real_view *view, const struct seen *seen)
            cau_fact_blocks(cau_fact_if_fresh(fact, seen->node_at, view->observed_at), true);
 }
 
-void real_view_init_guard(struct real_view *view, struct guard *ret, cau_msec now)
+static void init_guard(struct real_view *view, struct guard *ret, cau_msec now)
 {
     guard_init(ret, &view->rules, real_view_snapshot(view));
     if (!real_view_behind(view)) { /* an older snapshot would show a former primary again */
@@ -556,7 +564,7 @@ static void join_facts(struct real_view *view, struct cau_view *fresh, cau_msec 
     if (real_view_snapshot(view) != NULL) {
         marks_adopt(&view->marks, real_view_snapshot(view));
         starts_update(&view->starts, &real_view_snapshot(view)->services, now);
-        real_view_init_guard(view, &guard, now);
+        init_guard(view, &guard, now);
         guard_describe_outages(&guard, fresh);
     } else {
         copy_tracker_update(&view->copies, &guard, now);
@@ -567,9 +575,12 @@ static void join_facts(struct real_view *view, struct cau_view *fresh, cau_msec 
         struct cau_node_facts *facts = &view->facts[i];
         *facts = in == NULL ? (struct cau_node_facts){0} : in->facts;
         if (in != NULL) {
+            if (real_kinds[view->kind].predict != NULL) {
+                services_clear(&seen->in_service);
+                real_kinds[view->kind].predict(&seen->in_service, &guard, in, true);
+            }
             guard_facts(&guard, in, &seen->in_service, facts);
             daemons_add_unnoted_facts(&guard, in, facts);
-            facts->hold_releasable = guard_hold_is_releasable(&guard, in);
             marks_fill_facts(&guard, in, seen->kernel_waits ? CAU_FACT_BAD : CAU_FACT_GOOD,
                              fresh->seen_at, facts);
             departure_on_snapshot(&seen->departure, real_view_snapshot(view), in,
@@ -579,12 +590,15 @@ static void join_facts(struct real_view *view, struct cau_view *fresh, cau_msec 
         }
         facts->node = i;
         facts->reachable = seen->up && seen->looked;
+        facts->member &= facts->reachable || in == NULL || !in->presence_unknown;
         facts->boot_id = facts->reachable ? seen->boot_id : 0;
         facts->lock_mark = facts->reachable ? seen->lock_mark : 0;
-        facts->startup_done = facts->reachable && seen->startup_done && !seen->apart;
+        facts->startup_done = facts->reachable && seen->startup_done && !seen->apart &&
+                              (in == NULL || !in->lacks_vote);
         facts->restart_needed = facts->reachable && seen->restart_needed;
         facts->kernel_failed = facts->reachable && seen->kernel_failed;
         facts->old_kernel = facts->reachable && seen->old_kernel;
+        facts->inhibited = facts->reachable && seen->inhibited;
         facts->shut_down = departure_was_orderly(&seen->departure);
         facts->busy = facts->reachable && (seen->busy || seen->pending);
         facts->sbd_lost = is_sbd_lost(view, seen);
@@ -664,6 +678,15 @@ const struct snapshot_node *real_view_node(const struct real_view *view, uint32_
     return snapshot == NULL ? NULL : snapshot_find_node(snapshot, view->names->nodes[node]);
 }
 
+uint64_t real_view_seen_epoch(const struct real_view *view)
+{
+    uint64_t highest = 0;
+    for (uint32_t i = 0; i < view->names->node_count; i++) {
+        highest = MAX(highest, view->seen[i].seen_epoch);
+    }
+    return highest;
+}
+
 const char *real_view_boot(const struct real_view *view, uint32_t node)
 {
     return wire_text(view->seen[node].boot);
@@ -677,6 +700,11 @@ const char *real_view_storage(const struct real_view *view, uint32_t node)
 const char *real_view_sbd(const struct real_view *view, uint32_t node)
 {
     return wire_text(view->seen[node].sbd);
+}
+
+bool real_view_lacks_store(const struct real_view *view, uint32_t node)
+{
+    return view->seen[node].lacks_store;
 }
 
 bool real_view_reachable(const struct real_view *view, uint32_t node)

@@ -15,16 +15,12 @@ struct real_view;
 
 /* `sites` has each node's as known before, or is NULL. Both must live as long. */
 struct real_view *real_view_new(const struct cau_names *names, const char *const *sites,
-                                bool clusterless);
+                                enum cluster_kind kind);
 void real_view_free(struct real_view *view);
 
 /* The rules by which the service guard judges this view's snapshots. The owner of the view sets
  * their options and their run. */
 struct guard_rules *real_view_rules(struct real_view *view);
-
-/* Prepares a guard for the present snapshot, which must exist, and updates the records of copies.
- */
-void real_view_init_guard(struct real_view *view, struct guard *ret, cau_msec now);
 
 /* What has been measured of a node (capabilities.h). The owner of the view fills it. */
 struct measurements *real_view_measurements(struct real_view *view, uint32_t node);
@@ -101,6 +97,9 @@ cau_msec real_view_snapshot_at(const struct real_view *view);
  * `*ret_after`, by the coordinator's clock. Both CAU_NEVER when nobody speaks. */
 void real_view_votes_at(const struct real_view *view, cau_msec *ret_before, cau_msec *ret_after);
 
+/* The highest epoch of the lock that a reachable node remembers, or 0. */
+uint64_t real_view_seen_epoch(const struct real_view *view);
+
 /* Of the node's last look; "" and false when it does not answer. */
 const char *real_view_boot(const struct real_view *view, uint32_t node);
 const char *real_view_storage(const struct real_view *view, uint32_t node); /* what is wrong */
@@ -113,5 +112,8 @@ cau_msec real_view_starting_since(const struct real_view *view, uint32_t node);
 
 /* The limit that the CIB in the node's last look exceeded, for people; or NULL. */
 const char *real_view_refusal(const struct real_view *view, uint32_t node);
+
+/* Has the node reported that it cannot use the store? */
+bool real_view_lacks_store(const struct real_view *view, uint32_t node);
 
 #endif

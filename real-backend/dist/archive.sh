@@ -45,6 +45,7 @@ cmake_library() { # NAME CMAKE_OPTION...
     name=$1
     shift
     cmake -S "$work/sources/$name"-*/ -B "$work/sources/build-$name" -G Ninja -DCMAKE_BUILD_TYPE=Release \
+        -DCMAKE_POLICY_VERSION_MINIMUM=3.5 \
         -DBUILD_SHARED_LIBS=OFF -DCMAKE_INSTALL_PREFIX="$libraries" -DCMAKE_INSTALL_LIBDIR=lib "$@"
     cmake --build "$work/sources/build-$name" --target install
 }
@@ -84,8 +85,8 @@ add_licenses() { # DIR
         cp "$work/sources/$name"-*/debian/copyright "$1/$name"
         echo "$name $(sed -n 's/^Version: //p' "$description" | head -n 1)"
     done >"$1/SOURCES"
-    libgcc=$(dpkg-query -S "$(gcc -print-libgcc-file-name)")
-    for package in libc6-dev "${libgcc%%:*}" libgsl-dev librandom123-dev libsqlite3-dev libuv1-dev \
+    # libgcc is left out: its Runtime Library Exception asks for neither.
+    for package in libc6-dev libgsl-dev librandom123-dev libsqlite3-dev libuv1-dev \
         libarchive-dev libbz2-dev liblzma-dev zlib1g-dev libzstd-dev nettle-dev; do
         cp "/usr/share/doc/$package/copyright" "$1/$(dpkg-query -W -f '${source:Package}' "$package")"
         dpkg-query -W -f '${source:Package} ${source:Version}\n' "$package"

@@ -6,7 +6,7 @@ Summary:        Cluster-Aware Updating for Linux clusters, simulated first
 License:        GPL-3.0-or-later
 Source0:        caucus.tar.gz
 
-BuildRequires:  cmake >= 3.18, gcc, make, gawk, gzip, Random123-devel
+BuildRequires:  cmake >= 4.4, gcc >= 16, make, gawk, gzip, Random123-devel
 BuildRequires:  (glibc-static or glibc-devel-static)
 BuildRequires:  pkgconfig(libcjson) >= 1.7.14, pkgconfig(gsl) >= 2.6, pkgconfig(sqlite3) >= 3.34
 BuildRequires:  pkgconfig(libxml-2.0) >= 2.9, pkgconfig(libuv) >= 1.40, pkgconfig(libmicrohttpd) >= 0.9.71

@@ -44,7 +44,7 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_CAUCUS_PACKAGE_NAME caucus)
 set(CPACK_DEBIAN_CAUCUS_PACKAGE_DEPENDS openssh-client)
 set(CPACK_DEBIAN_CAUCUS_PACKAGE_RECOMMENDS "gnuplot-nox | gnuplot, tzdata, curl")
-set(CPACK_DEBIAN_CAUCUS_PACKAGE_SUGGESTS "caucus-simgrid, pacemaker-cli-utils, crmsh, mmdebstrap, zstd, iproute2, uidmap")
+set(CPACK_DEBIAN_CAUCUS_PACKAGE_SUGGESTS "caucus-simgrid, pacemaker-cli-utils, crmsh, mmdebstrap, zstd, iproute2, uidmap, python3:any")
 set(CPACK_DEBIAN_CAUCUS_PACKAGE_CONTROL_EXTRA "${dist}/debian/postrm")
 set(CPACK_DEBIAN_CAUCUS_DESCRIPTION [[
 Caucus updates a Pacemaker cluster one node at a time while the cluster keeps

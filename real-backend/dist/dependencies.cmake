@@ -48,8 +48,14 @@ if(NOT EXISTS "${RANDOM123_INCLUDE_DIR}/Random123/threefry.h")
          "Random123 is missing (Debian: librandom123-dev, Red Hat: Random123-devel, or set RANDOM123_INCLUDE_DIR)")
 endif()
 
-# The helper is linked statically.
-if(NOT CAUCUS_SANITIZE)
+# The helper is linked statically, for which GCC's runtime needs the threads of glibc 2.34. close_range() is as old.
+include(CheckSymbolExists)
+set(CMAKE_REQUIRED_DEFINITIONS -D_GNU_SOURCE)
+check_symbol_exists(close_range unistd.h have_close_range)
+unset(CMAKE_REQUIRED_DEFINITIONS)
+if(NOT have_close_range)
+    list(APPEND problems "the C library is too old: glibc 2.34 or newer is needed")
+elseif(NOT CAUCUS_SANITIZE)
     include(CheckLinkerFlag)
     check_linker_flag(C "-static" have_static_libc)
     if(have_static_libc)
@@ -64,16 +70,4 @@ endif()
 if(problems)
     list(JOIN problems "\n  " problems)
     message(FATAL_ERROR "Caucus cannot be built:\n  ${problems}\nSee core/manual/BUILDING.md.")
-endif()
-
-# Before glibc 2.34, threads need a library of their own.
-find_package(Threads REQUIRED)
-
-# glibc has close_range() since 2.34.
-include(CheckSymbolExists)
-set(CMAKE_REQUIRED_DEFINITIONS -D_GNU_SOURCE)
-check_symbol_exists(close_range unistd.h have_close_range)
-unset(CMAKE_REQUIRED_DEFINITIONS)
-if(NOT have_close_range)
-    add_compile_options("-include${CMAKE_SOURCE_DIR}/core/util/close_range.h")
 endif()

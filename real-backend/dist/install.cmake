@@ -13,6 +13,7 @@ endfunction()
 
 caucus_install_tree(${CMAKE_INSTALL_DATADIR}/caucus scenarios/*.json scenarios/*/*.json scenarios/*/*/*.json
                     scenarios/inputs/*)
+install(PROGRAMS scenarios/campaigns/own-policy.py DESTINATION ${CMAKE_INSTALL_DATADIR}/caucus/scenarios/campaigns)
 file(GLOB manual RELATIVE "${CMAKE_SOURCE_DIR}" README.md "${dist}/sudoers*" "${dist}/alerts.yml" "${dist}/dashboard.json")
 install(CODE "set(top [[${CMAKE_SOURCE_DIR}]])\nset(destination [[${CMAKE_INSTALL_DOCDIR}]])\nset(pending [[${manual}]])")
 install(SCRIPT "${dist}/install_manual.cmake")

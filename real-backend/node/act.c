@@ -21,12 +21,16 @@ bool node_must_hold(struct node_job *job)
     if (code == CAU_RC_UNKNOWN && node_canceled()) { /* the cancel has ended the query */
         node_say_end(job, CAU_RC_CANCELED, 0, "canceled before it began");
     } else if (code != CAU_RC_OK) {
-        node_say_end(
-            job, code, 0, "%s",
-            code == CAU_RC_STALE
-                ? "this coordinator does not hold the lock, or this node has seen a newer owner"
-                : "cannot determine who holds the lock: this node has no quorum, or Pacemaker does "
-                  "not answer");
+        if (code == CAU_RC_STALE) {
+            node_say_end(
+                job, code, 0,
+                "this coordinator does not hold the lock, or this node has seen a newer owner");
+        } else {
+            node_say_end(job, code, 0,
+                         "cannot determine who holds the lock: this node has no quorum, or %s does "
+                         "not answer",
+                         job->kind == KIND_PATRONI ? "etcd" : "Pacemaker");
+        }
     }
     return code == CAU_RC_OK;
 }

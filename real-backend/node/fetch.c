@@ -46,7 +46,7 @@ static void send_file(struct node_job *job, const char *name, const char *text)
 static bool is_for_successor(const char *name)
 {
     return strcmp(name, "report.json") != 0 && fnmatch("journal-*", name, 0) != 0 &&
-           fnmatch("installed-*", name, 0) != 0;
+           fnmatch("installed-*", name, 0) != 0 && !starts_with(name, WIRE_STARTED_BY);
 }
 
 static void send_files(void *ctx, const char *folder)
@@ -85,9 +85,35 @@ void node_fetch(struct node_job *job)
 /* ---- for `caucus report` ---- */
 
 /* Each adds what can be read of a file, and returns whether that is all of it. In brief, the
- * results of single updates and the nodes' changes of state are left out. */
+ * nodes' changes of state are left out, and so are the results of single updates unless they
+ * contain the text `search`, which may be NULL. */
 
-static bool add_report(struct cau_text *ret, const char *text, size_t size, bool brief)
+static bool contains(const char *text, size_t size, const char *search)
+{
+    CAU_OWNED char *copy = search != NULL ? xstrndup(text, size) : NULL;
+    return copy != NULL && strcasestr(copy, search) != NULL;
+}
+
+/* Copies the array at the cursor, without the elements that lack `search`. */
+static void add_matches(struct cau_text *ret, struct cau_json *json, const char *search)
+{
+    CAU_TEXT(matches);
+    if (!cau_json_take(json, '[')) {
+        cau_json_skip(json);
+    } else if (!cau_json_take(json, ']')) {
+        do {
+            const char *element = json->at;
+            if (cau_json_skip(json) && contains(element, (size_t)(json->at - element), search)) {
+                cau_text_item(&matches, ",", "%.*s", (int)(json->at - element), element);
+            }
+        } while (cau_json_take(json, ','));
+        cau_json_take(json, ']');
+    }
+    cau_text_printf(ret, "[%s]", matches.data);
+}
+
+static bool add_report(struct cau_text *ret, const char *text, size_t size, bool brief,
+                       const char *search)
 {
     static const char key[] = "\"InstallResults\":";
     const char *end = text + size;
@@ -97,23 +123,25 @@ static bool add_report(struct cau_text *ret, const char *text, size_t size, bool
     for (const char *at; brief && (at = strstr(text, key)) != NULL;) {
         struct cau_json json;
         at += strlen(key);
-        cau_text_printf(ret, "%.*s[]", (int)(at - text), text);
+        cau_text_printf(ret, "%.*s", (int)(at - text), text);
         cau_json_init(&json, at, (size_t)(end - at));
-        cau_json_skip(&json);
+        add_matches(ret, &json, search);
         text = json.at;
     }
     cau_text_say(ret, text);
     return true;
 }
 
-static bool add_records(struct cau_text *ret, const char *text, size_t size, bool brief)
+static bool add_records(struct cau_text *ret, const char *text, size_t size, bool brief,
+                        const char *search)
 {
     static const char update[] = "{\"Type\":\"Update", state[] = "{\"Type\":\"NodeStatus";
     const char *line = text;
     for (const char *end;
          (end = strchr(line, '\n')) != NULL && stored_is_object(line, (size_t)(end - line));
          line = end + 1) {
-        if (!brief || (!starts_with(line, update) && !starts_with(line, state))) {
+        if (!brief || (!starts_with(line, update) && !starts_with(line, state)) ||
+            (starts_with(line, update) && contains(line, (size_t)(end - line), search))) {
             cau_text_add(ret, line, (size_t)(end - line) + 1);
         }
     }
@@ -128,19 +156,23 @@ static void send_history(void *ctx, const char *folder)
     if (wanted == NULL || streq(run, wanted)) {
         node_list_dir(folder, &files);
     }
+    strv_sort(&files);
+    bool has_results = false; /* a name alone would make a run without anything to read */
     for (uint32_t i = 0; i < files.count; i++) {
         const char *file = files.list[i];
-        bool report = streq(file, "report.json");
+        bool report =
+            streq(file, "report.json") || (has_results && starts_with(file, WIRE_STARTED_BY));
         if (!report && fnmatch("records-*.ndjson", file, 0) != 0) {
             continue;
         }
+        has_results = true;
         size_t size = 0;
         CAU_OWNED char *name = xasprintf("%s/%s", run, file),
                        *path = xasprintf("%s/%s", folder, file);
         CAU_OWNED char *text = stored_read(path, &size);
         CAU_TEXT(readable);
-        if (text == NULL ||
-            !(report ? add_report : add_records)(&readable, text, size, wanted == NULL)) {
+        if (text == NULL || !(report ? add_report : add_records)(
+                                &readable, text, size, wanted == NULL, job->request->text)) {
             node_say_note(job, "damaged", name);
         }
         if (readable.size > 0) {

@@ -2,14 +2,8 @@
  * talks into: it must outlive the session without holding anybody's pipe open. */
 #include "real-backend/node/jobs.h"
 
-#include "real-backend/node/base/job.h"
-#include "real-backend/node/cluster/attributes.h"
-#include "real-backend/node/cluster/hold.h"
-#include "real-backend/node/cluster/role.h"
-#include "real-backend/node/cluster/store.h"
+#include "real-backend/node/kinds.h"
 #include "real-backend/node/look.h"
-#include "real-backend/node/service.h"
-#include "real-backend/node/suspects.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -21,44 +15,6 @@
 
 #define CHUNK     65536
 #define ENDS_WITH "{\"kind\":\"End\"," /* how the table of wire.c begins such a line */
-
-/* What carries out a verb: in a cluster, and on a machine without one. */
-static const struct {
-    node_verb *cluster, *clusterless;
-} verbs[WIRE_VERBS] = {
-    [WIRE_LOOK] = {node_look, node_look},
-    [WIRE_CONFIG] = {node_config, local_nothing},
-    [WIRE_LOCK_READ] = {node_lock_read, local_lock_read},
-    [WIRE_LOCK_WRITE] = {node_lock_write, local_lock_write},
-    [WIRE_WHAT_IF] = {node_what_if, local_nothing},
-    [WIRE_SETTLE] = {node_rest, local_nothing},
-    [WIRE_SUSPEND] = {node_suspend, local_suspend},
-    [WIRE_RESUME] = {node_resume, local_resume},
-    [WIRE_RELEASE] = {node_release, local_nothing},
-    [WIRE_MEASURE] = {node_measure, local_nothing},
-    [WIRE_SCHEDULE] = {node_schedule, local_nothing},
-    [WIRE_USES] = {node_uses, local_nothing},
-    [WIRE_DEMOTING] = {node_demoting, local_nothing},
-    [WIRE_RESTART] = {node_restart, node_restart},
-    [WIRE_ABLE] = {node_able, node_able},
-    [WIRE_MANAGE] = {node_manage, node_manage},
-    [WIRE_SCAN] = {node_scan, node_scan},
-    [WIRE_STAGE] = {node_plugin, node_plugin},
-    [WIRE_INSTALL] = {service_install, node_plugin},
-    [WIRE_SCRIPT] = {node_script, node_script},
-    [WIRE_SAVE] = {node_save, node_save},
-    [WIRE_FETCH] = {node_fetch, node_fetch},
-    [WIRE_HISTORY] = {node_history, node_history},
-    [WIRE_KEEP] = {node_keep, node_keep},
-    [WIRE_CHECK] = {node_check, node_check},
-    [WIRE_ACK] = {node_ack, local_ack},
-    [WIRE_RAISE] = {node_raise, local_nothing},
-    [WIRE_ASK] = {node_ask, local_ask},
-    [WIRE_ROLE] = {node_role, local_nothing},
-    [WIRE_UPDATING] = {node_updating, local_nothing},
-    [WIRE_DEDUPLICATE] = {node_deduplicate, local_nothing},
-    [WIRE_NODE_STATE] = {node_tell_state, local_nothing},
-};
 
 /* In the new process: nothing is open but 0, 1, 2 (nowhere) and the given two, moved to 3 and 4. */
 static bool settle(int out, int asked)
@@ -110,23 +66,24 @@ static pid_t begin(struct child *ret, bool asks)
     return pid;
 }
 
-int job_start(struct child *ret, const struct wire_request *request, bool clusterless)
+int job_start(struct child *ret, const struct wire_request *request, enum cluster_kind kind)
 {
     pid_t pid = begin(ret, false);
     if (pid == 0) {
-        struct node_job job = {.request = request, .out = 3, .clusterless = clusterless};
-        (clusterless ? verbs[request->verb].clusterless : verbs[request->verb].cluster)(&job);
+        struct node_job job = {
+            .request = request, .out = 3, .kind = kind, .store = node_kinds[kind].store};
+        node_find_verb(kind, request->verb)(&job);
         _exit(0);
     }
     ret->n = request->n;
     return pid < 0 ? -EAGAIN : 0;
 }
 
-int watcher_start(struct child *ret, bool cluster, bool clusterless)
+int watcher_start(struct child *ret, bool cluster, bool inhibitors, enum cluster_kind kind)
 {
     pid_t pid = begin(ret, true);
     if (pid == 0) {
-        look_watch(3, 4, cluster, clusterless);
+        look_watch(3, 4, cluster, inhibitors, kind);
         _exit(0);
     }
     return pid < 0 ? -EAGAIN : 0;

@@ -31,10 +31,10 @@ struct child {
 };
 
 /* Starts the process of a request. 0 or -errno. */
-int job_start(struct child *ret, const struct wire_request *request, bool clusterless);
+int job_start(struct child *ret, const struct wire_request *request, enum cluster_kind kind);
 
 /* Starts the watcher. */
-int watcher_start(struct child *ret, bool cluster, bool clusterless);
+int watcher_start(struct child *ret, bool cluster, bool inhibitors, enum cluster_kind kind);
 
 /* The request whose END this line is, or 0. */
 uint64_t line_ends(const char *line, size_t size);

@@ -16,15 +16,20 @@
 #include "real-backend/node/base/kernel.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/base/say.h"
+#include "real-backend/node/base/shutdown.h"
 #include "real-backend/node/base/trial.h"
+#include "real-backend/node/cluster/document.h"
 #include "real-backend/node/cluster/look_cluster.h"
-#include "real-backend/node/cluster/store.h"
+#include "real-backend/node/kinds.h"
 #include "real-backend/node/pace.h"
+#include "real-backend/node/patroni/unit.h"
 #include "real-backend/node/replication/probe.h"
+#include "real-backend/node/replication/process.h"
 #include "real-backend/node/sbd.h"
 #include "real-backend/node/service.h"
 #include "real-backend/node/stack.h"
 #include "real-backend/node/storage.h"
+#include "real-backend/node/units.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -44,9 +49,11 @@
 #define TRIES      3    /* how often a look that is asked for is tried until it is whole */
 #define PARTIAL_MS 1000 /* between two looks when that did not help: no Pacemaker, say */
 
+#define SAVED_CIB "/var/lib/pacemaker/cib/cib.xml"
+
 struct node_texts {
-    char *startup, *failed, *busy, *lock, *storage, *replication, *note, *waiting;
-    bool restart_needed, apart;
+    char *startup, *failed, *busy, *lock, *storage, *replication, *note, *waiting, *inhibitors;
+    bool restart_needed, apart, lacks_store;
 };
 
 struct watch {
@@ -55,23 +62,26 @@ struct watch {
     char *name; /* in the cluster; NULL: the host name has to do */
     char *boot, *not_at_boot;
     struct kernel_seen kernel;
-    bool kernel_failed, follows_shutdown, runs_cluster;
+    const char *other_cluster;
+    bool kernel_failed, follows_shutdown;
     struct storage storage;
     struct sbd sbd;
     struct replication_probe replication;
     struct pace pace;
-    struct look_cluster seen;                   /* the last look at the cluster */
-    char *store, *holder, *marks;               /* ... and, without Pacemaker, at the store */
+    struct look_cluster seen;          /* the last look at the cluster */
+    struct document_snapshot document; /* ... and, without Pacemaker, at the store */
+    enum cluster_kind kind;
     cau_msec startup_at, quorum_at, cluster_at; /* when to look again, not before */
-    cau_msec quick_until, membership_at;
+    cau_msec quick_until, membership_at, document_at;
     cau_msec waiting_since; /* there is something to see, later is better; 0: not so */
     uint64_t asked[ASKED_MAX];
     size_t asked_count;
     unsigned tries, partials;
     int out;
-    bool recovers;    /* it starts a stack that an installation has left stopped */
-    bool lock_wanted; /* by one of those who ask */
-    bool cluster, clusterless, partial; /* partial: the last look was not whole */
+    bool recovers;           /* it starts a stack that an installation has left stopped */
+    bool reports_inhibitors; /* only a run needs them */
+    bool lock_wanted;        /* by one of those who ask */
+    bool cluster, has_pacemaker, partial; /* partial: the last look was not whole */
 };
 
 static bool same(const char *a, const char *b)
@@ -102,25 +112,10 @@ static char *startup_of(struct node_tool *tool)
     return word;
 }
 
-/* The units' names, apart by blanks: the first word of each line. */
-static char *ask_failed(void)
-{
-    const char *const argv[] = {"systemctl",   "list-units", "--failed", "--plain",
-                                "--no-legend", "--full",     NULL};
-    CAU_OWNED char *units = node_tool_output((struct node_tool){.argv = argv, .limit_ms = 3000});
-    CAU_TEXT(text);
-    for (const char *line = wire_text(units); *line != '\0'; line += strcspn(line, "\n")) {
-        line += strspn(line, " \n");
-        cau_text_say(&text, text.size == 0 || *line == '\0' ? "" : " ");
-        cau_text_add(&text, line, strcspn(line, " \n"));
-    }
-    return cau_text_take(&text);
-}
-
 /* Its own view of the membership, beside what others say of it. No answer is no news. */
 static void see_membership(struct watch *watch, cau_msec now)
 {
-    if (watch->clusterless || (!watch->now.apart && now < watch->membership_at)) {
+    if (!watch->has_pacemaker || (!watch->now.apart && now < watch->membership_at)) {
         return;
     }
     CAU_OWNED char *quorum = look_quorum();
@@ -142,7 +137,7 @@ static void see_startup(struct watch *watch, cau_msec now, struct node_tool *beg
     bool degraded = same(texts->startup, "degraded");
     bool starting =
         !degraded && !same(texts->startup, "running") && !same(texts->startup, "offline");
-    cau_replace(&texts->failed, degraded || starting ? ask_failed() : NULL);
+    cau_replace(&texts->failed, degraded || starting ? units_list_failed() : NULL);
     if (degraded && *texts->failed == '\0') {
         cau_replace(&texts->startup, NULL); /* no answer: an empty list would pass as harmless */
     }
@@ -152,6 +147,19 @@ static void see_startup(struct watch *watch, cau_msec now, struct node_tool *beg
     watch->startup_at = ended + (starting || texts->apart ? pause : STEADY_MS);
 }
 
+/* Updates the list of inhibitors. Our own installer may hold one, which ends with it. logind is not
+ * asked during a boot, when it may be slow to answer. */
+static void update_inhibitors(struct watch *watch, bool is_due)
+{
+    struct node_texts *texts = &watch->now;
+    if (*wire_text(texts->busy) != '\0') {
+        cau_replace(&texts->inhibitors, NULL);
+    } else if (is_due && watch->reports_inhibitors &&
+               (same(texts->startup, "running") || same(texts->startup, "degraded"))) {
+        cau_replace(&texts->inhibitors, shutdown_inhibitors());
+    }
+}
+
 /* Looks at the node; true when something differs from what was told. `begun`: the tool that tells
  * of start-up units, else it is asked when it is time to. */
 static bool see_node(struct watch *watch, struct node_tool *begun)
@@ -159,16 +167,20 @@ static bool see_node(struct watch *watch, struct node_tool *begun)
     struct node_texts *texts = &watch->now;
     const struct node_texts *told = &watch->told;
     cau_msec now = clock_monotonic_ms();
-    if (begun != NULL || now >= watch->startup_at) {
+    bool is_due = begun != NULL || now >= watch->startup_at;
+    if (is_due) {
         see_startup(watch, now, begun);
     }
-    if (!watch->clusterless) {
+    const struct document_store *store = node_kinds[watch->kind].store;
+    texts->lacks_store = store != NULL && !store->is_reachable();
+    if (watch->kind != KIND_MACHINE) {
         cau_replace(&texts->replication, xstrdup(replication_probe_report(&watch->replication)));
     }
     if (watch->recovers) {
         stack_recover();
     }
     cau_replace(&texts->busy, node_busy_read());
+    update_inhibitors(watch, is_due);
     cau_replace(&texts->note, node_notes());
     cau_replace(&texts->storage, xstrdup(storage_see(&watch->storage, begun != NULL)));
     kernel_see(&watch->kernel, &watch->uts, watch->boot);
@@ -180,7 +192,8 @@ static bool see_node(struct watch *watch, struct node_tool *begun)
            !same(texts->busy, told->busy) || !same(texts->storage, told->storage) ||
            !same(texts->note, told->note) || texts->restart_needed != told->restart_needed ||
            !same(texts->waiting, told->waiting) || texts->apart != told->apart ||
-           !same(texts->replication, told->replication);
+           !same(texts->replication, told->replication) ||
+           !same(texts->inhibitors, told->inhibitors) || texts->lacks_store != told->lacks_store;
 }
 
 /* ---- the cluster ---- */
@@ -188,9 +201,8 @@ static bool see_node(struct watch *watch, struct node_tool *begun)
 /* Asked cheaply, and only when that is due (pace.h). */
 static bool cluster_differs(struct watch *watch, cau_msec now)
 {
-    if (watch->clusterless) {
-        CAU_OWNED char *store = local_text();
-        return !same(store, watch->store);
+    if (!watch->has_pacemaker) {
+        return now >= watch->document_at; /* see_document() finds out */
     }
     if (now < watch->pace.due) {
         return false;
@@ -211,16 +223,34 @@ static bool cluster_differs(struct watch *watch, cau_msec now)
     return differs;
 }
 
+static void document_snapshot_clear(struct document_snapshot *snapshot)
+{
+    free(snapshot->store);
+    free(snapshot->holder);
+    free(snapshot->marks);
+    free(snapshot->patroni);
+}
+
+/* Reads a store that is no CIB. Returns whether it has changed. */
+static bool see_document(struct watch *watch)
+{
+    struct document_snapshot fresh = {0};
+    node_kinds[watch->kind].store->read_snapshot(&fresh, watch->asked_count > 0);
+    watch->document_at = clock_monotonic_ms() + fresh.pause_ms;
+    bool differs = !streq(fresh.store, watch->document.store) ||
+                   !streq(fresh.patroni, watch->document.patroni);
+    document_snapshot_clear(&watch->document);
+    watch->document = fresh;
+    return differs;
+}
+
 /* A quorum that was dropped is asked for again: it differs from the next answer. False: it is
  * better to look a little later. */
 static bool see_cluster(struct watch *watch, bool may_wait)
 {
     cau_msec now = clock_monotonic_ms();
-    if (watch->clusterless) {
-        cau_replace(&watch->store, local_text());
-        cau_replace(&watch->holder, local_holder());
-        cau_replace(&watch->marks, local_marks());
-        return true;
+    if (!watch->has_pacemaker) {
+        return see_document(watch) || !may_wait;
     }
     watch->waiting_since = watch->waiting_since == 0 ? now : watch->waiting_since;
     bool seen = look_cluster_renew(&watch->seen, may_wait ? now - watch->waiting_since : CAU_NEVER);
@@ -253,6 +283,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                            .startup = wire_text(now->startup),
                            .failed = wire_text(now->failed),
                            .busy = wire_text(now->busy),
+                           .inhibitors = wire_text(now->inhibitors),
                            .lock = asked != 0 && watch->lock_wanted ? wire_text(now->lock) : "",
                            .storage = wire_text(now->storage),
                            .replication = wire_text(now->replication),
@@ -261,6 +292,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                            .sbd = wire_text(watch->sbd.problem),
                            .has_sbd_disks = watch->sbd.has_disks,
                            .sbd_delay_ms = (uint64_t)watch->sbd.start_delay_ms,
+                           .seen_epoch = node_epoch_highest(),
                            .packages = node_package_manager(),
                            .restart_needed = now->restart_needed,
                            .kernel_failed = watch->kernel_failed,
@@ -268,7 +300,8 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                            .waiting_kernel = wire_text(now->waiting),
                            .old_kernel = watch->kernel.passed_over,
                            .follows_shutdown = watch->follows_shutdown,
-                           .runs_cluster = watch->runs_cluster,
+                           .other_cluster = watch->other_cluster,
+                           .lacks_store = now->lacks_store,
                            .apart = now->apart};
     said.look.has_cluster = watch->cluster;
     if (watch->cluster) {
@@ -281,9 +314,10 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                                                   .mon = wire_text(cluster->mon),
                                                   .simulate = wire_text(cluster->simulate),
                                                   .fencing = wire_text(cluster->fencing),
-                                                  .store = wire_text(watch->store),
-                                                  .holder = wire_text(watch->holder),
-                                                  .marks = watch->marks,
+                                                  .store = wire_text(watch->document.store),
+                                                  .holder = wire_text(watch->document.holder),
+                                                  .marks = watch->document.marks,
+                                                  .patroni = watch->document.patroni,
                                                   .too_large = cluster->too_large};
     }
     node_say(watch->out, &said);
@@ -295,12 +329,22 @@ static void remember(struct watch *watch)
     cau_replace(&told->startup, xstrdup(wire_text(now->startup)));
     cau_replace(&told->failed, xstrdup(wire_text(now->failed)));
     cau_replace(&told->busy, xstrdup(wire_text(now->busy)));
+    cau_replace(&told->inhibitors, xstrdup(wire_text(now->inhibitors)));
     cau_replace(&told->storage, xstrdup(wire_text(now->storage)));
     cau_replace(&told->replication, xstrdup(wire_text(now->replication)));
     cau_replace(&told->note, xstrdup(wire_text(now->note)));
     cau_replace(&told->waiting, xstrdup(wire_text(now->waiting)));
     told->restart_needed = now->restart_needed;
     told->apart = now->apart;
+    told->lacks_store = now->lacks_store;
+}
+
+static const char *find_patroni_or_etcd(void)
+{
+    if (db_process_exists("patroni") || patroni_is_installed()) {
+        return WIRE_RUNS_PATRONI;
+    }
+    return db_process_exists("etcd") ? WIRE_RUNS_ETCD : NULL;
 }
 
 /* One look, told. What is asked for is answered by a whole one, or after some tries. `may_wait`:
@@ -311,7 +355,7 @@ static void look(struct watch *watch, bool may_wait)
     const struct look_cluster *cluster = &watch->seen;
     struct node_tool startup = startup_tool();
     bool asked = watch->asked_count > 0;
-    if (asked && !watch->clusterless) {
+    if (asked && watch->kind != KIND_MACHINE) {
         replication_probe_request(&watch->replication);
     }
     if (asked) {
@@ -322,16 +366,23 @@ static void look(struct watch *watch, bool may_wait)
     if (!seen) {
         return;
     }
-    if (!watch->clusterless) {
+    if (watch->has_pacemaker) {
         sbd_check(&watch->sbd, true); /* never older than the look that reports it */
     }
-    if (watch->lock_wanted && !watch->clusterless) {
+    if (watch->lock_wanted && watch->has_pacemaker) {
         char *lock =
             watch->cluster ? cib_value(wire_text(cluster->cib), STORE_LOCK_ID) : look_lock();
         cau_replace(&watch->now.lock, lock);
+    } else if (watch->lock_wanted && watch->kind == KIND_PATRONI) {
+        cau_replace(&watch->now.lock, document_read_lock(node_kinds[watch->kind].store));
+    }
+    if (watch->has_pacemaker && watch->cluster && watch->partials == 0) {
+        /* A member of Pacemaker has saved a CIB, even if its cluster software is stopped now. */
+        bool has_none = cluster->quorum == NULL && cluster->cib == NULL && !node_has(SAVED_CIB);
+        watch->other_cluster = has_none ? find_patroni_or_etcd() : NULL;
     }
     cau_msec ended = clock_monotonic_ms();
-    watch->partial = watch->cluster && !watch->clusterless &&
+    watch->partial = watch->cluster && watch->has_pacemaker &&
                      (cluster->quorum == NULL || cluster->mon == NULL || cluster->simulate == NULL);
     watch->partials = watch->partial ? watch->partials + 1 : 0;
     cau_msec again = watch->partials > TRIES ? PARTIAL_MS : TICK_MS;
@@ -379,6 +430,7 @@ static void watch_done(struct watch *watch)
         free(texts[i]->startup);
         free(texts[i]->failed);
         free(texts[i]->busy);
+        free(texts[i]->inhibitors);
         free(texts[i]->lock);
         free(texts[i]->storage);
         free(texts[i]->replication);
@@ -393,36 +445,44 @@ static void watch_done(struct watch *watch)
     free(watch->name);
     free(watch->not_at_boot);
     look_cluster_done(&watch->seen);
-    free(watch->store);
-    free(watch->holder);
-    free(watch->marks);
+    document_snapshot_clear(&watch->document);
 }
 
-/* Returns whether Corosync or Pacemaker answers on this machine. */
-static bool runs_cluster(void)
+/* Returns the cluster software on this machine that its kind would not protect, or NULL. */
+static const char *find_other_cluster(enum cluster_kind kind)
 {
+    if (kind == KIND_PACEMAKER) {
+        return NULL;
+    }
     CAU_OWNED char *quorum = look_quorum();
     CAU_OWNED char *tag = quorum == NULL ? look_tag() : NULL;
-    return quorum != NULL || tag != NULL;
+    if (quorum != NULL || tag != NULL) {
+        return WIRE_RUNS_PACEMAKER;
+    }
+    return kind == KIND_MACHINE ? find_patroni_or_etcd() : NULL;
 }
 
-void look_watch(int out, int asked, bool cluster, bool clusterless)
+void look_watch(int out, int asked, bool cluster, bool inhibitors, enum cluster_kind kind)
 {
+    bool has_pacemaker = kind == KIND_PACEMAKER;
     struct watch watch = {.out = out,
                           .cluster = cluster,
-                          .clusterless = clusterless,
-                          .recovers = !clusterless,
+                          .kind = kind,
+                          .has_pacemaker = has_pacemaker,
+                          .recovers = has_pacemaker,
+                          .reports_inhibitors = inhibitors,
                           .follows_shutdown = boot_follows_shutdown(),
-                          .runs_cluster = clusterless && runs_cluster(),
+                          .other_cluster = find_other_cluster(kind),
+                          .replication.of_patroni = kind == KIND_PATRONI,
                           .boot = boot_id(),
                           .pace.events = -1,
-                          .now.apart = !clusterless};
+                          .now.apart = has_pacemaker};
     kernel_running(&watch.uts);
     watch.kernel_failed = trial_judge(watch.uts.release);
-    if (cluster && !clusterless) {
+    if (cluster && has_pacemaker) {
         pace_begin(&watch.pace);
     }
-    if (!clusterless) {
+    if (has_pacemaker) {
         watch.name = look_own_name();
         service_start_again(watch.boot);
         watch.not_at_boot = service_not_at_boot();
@@ -432,7 +492,7 @@ void look_watch(int out, int asked, bool cluster, bool clusterless)
     while (heard && hear(&watch, asked, tick_of(&watch)) && !node_canceled()) {
         cau_msec now = clock_monotonic_ms();
         if (watch.asked_count > 0 || see_node(&watch, NULL) ||
-            (!clusterless && sbd_check(&watch.sbd, false))) {
+            (has_pacemaker && sbd_check(&watch.sbd, false))) {
             look(&watch, false);
         } else if (watch.cluster && now >= watch.cluster_at &&
                    (watch.partial || look_cluster_fencing_is_due(&watch.seen) ||
@@ -445,19 +505,25 @@ void look_watch(int out, int asked, bool cluster, bool clusterless)
 
 void node_look(struct node_job *job)
 {
+    bool has_pacemaker = job->kind == KIND_PACEMAKER;
     struct watch watch = {.out = job->out,
                           .cluster = job->request->cluster,
-                          .clusterless = job->clusterless,
+                          .kind = job->kind,
+                          .has_pacemaker = has_pacemaker,
                           .boot = boot_id(),
                           .pace.events = -1,
                           .asked = {job->request->n},
                           .asked_count = 1,
                           .lock_wanted = job->request->lock,
                           .replication.waits_for_slow = !job->request->cluster,
-                          .not_at_boot = job->clusterless ? NULL : service_not_at_boot(),
-                          .runs_cluster = job->clusterless && runs_cluster(),
-                          .now.apart = !job->clusterless};
+                          .not_at_boot = has_pacemaker ? service_not_at_boot() : NULL,
+                          .other_cluster = find_other_cluster(job->kind),
+                          .replication.of_patroni = job->kind == KIND_PATRONI,
+                          .now.apart = has_pacemaker};
     kernel_running(&watch.uts);
+    if (job->store != NULL) {
+        job->store->is_reachable(); /* the probe's worker then inherits the settings */
+    }
     while (watch.asked_count > 0) {
         look(&watch, false);
     }

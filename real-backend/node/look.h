@@ -10,7 +10,7 @@
 /* Tells looks into `out` until `asked` ends or SIGTERM comes: one at once, then one whenever
  * something has changed, and one for each number (uint64_t) that comes through `asked`, with an END
  * for it. Its process does nothing else. */
-void look_watch(int out, int asked, bool cluster, bool clusterless);
+void look_watch(int out, int asked, bool cluster, bool inhibitors, enum cluster_kind kind);
 
 /* The verb LOOK of a session that does not watch: one look. */
 node_verb node_look;

@@ -18,14 +18,14 @@
 #define HELPERS_KEPT 3
 
 static const char help[] =
-    "usage: caucus-node session [--clusterless]   carry out a coordinator's requests\n"
+    "usage: caucus-node session [OPTION]   carry out a coordinator's requests\n"
     "       caucus-node plugin NAME [--describe | --try VERB ...]\n"
     "       caucus-node --version | --hash | --help\n"
     "\n"
     "The helper program that Caucus runs on each node. A session reads requests from standard\n"
     "input and writes the results to standard output, one JSON object per line. Use\n"
-    "--clusterless on a single machine without Pacemaker. --hash prints the checksum by which\n"
-    "a coordinator recognizes its own build of the helper.\n";
+    "--clusterless on a single machine without Pacemaker, and --patroni in a Patroni cluster.\n"
+    "--hash prints the checksum by which a coordinator recognizes its own build of the helper.\n";
 
 static bool is_helper(const char *name)
 {
@@ -45,13 +45,17 @@ static void forget_old_helpers(void)
 
 static int session(int argc, char **argv)
 {
-    bool clusterless = argc > 2 && strcmp(argv[2], "--clusterless") == 0;
-    if (argc > (clusterless ? 3 : 2)) {
-        fprintf(stderr, "caucus-node: session accepts no argument other than --clusterless\n");
+    enum cluster_kind kind = 0;
+    while (kind < KIND_COUNT && !streq(argv[2], kind_words[kind].option)) {
+        kind++;
+    }
+    if (kind == KIND_COUNT || argc > 3) {
+        fprintf(stderr,
+                "caucus-node: session accepts no argument other than --clusterless or --patroni\n");
         return USAGE;
     }
     forget_old_helpers();
-    node_session(clusterless);
+    node_session(kind);
     return 0;
 }
 

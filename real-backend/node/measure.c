@@ -1,4 +1,4 @@
-/* The verb Measure: checks this node's units and SBD disks, and runs the monitor action of agents.
+/* The verb Measure: checks this node's units, SBD disks and links, and runs the agents' monitors.
  *
  * Agents are called directly, because Pacemaker's tools do not fit. A re-probe that finds a second
  * copy restarts the live one too. `stonith_admin --query` works only where the device is started.
@@ -8,6 +8,7 @@
 #include "core/util/clock.h"
 #include "core/util/plain.h"
 #include "real-backend/node/base/environment.h"
+#include "real-backend/node/base/links.h"
 #include "real-backend/node/sbd.h"
 #include "real-backend/node/units.h"
 
@@ -279,6 +280,7 @@ static void measure_stack(struct node_job *job)
     }
     sbd_list_readable(&disks);
     send_list(job, MEASURE_SBD, &disks);
+    links_send(job);
 }
 
 static void measure_daemons(struct node_job *job)

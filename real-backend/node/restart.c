@@ -12,6 +12,7 @@
 #include "real-backend/node/base/next_boot.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/base/say.h"
+#include "real-backend/node/base/shutdown.h"
 #include "real-backend/node/base/trial.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "real-backend/node/rpm/rpm.h"
@@ -126,8 +127,6 @@ static char *why_up(void)
 {
     static const char *const jobs_argv[] = {"systemctl",   "list-jobs", "--plain",
                                             "--no-legend", "--full",    NULL};
-    static const char *const locks_argv[] = {"systemd-inhibit", "--list", "--no-legend",
-                                             "--no-pager", NULL};
     CAU_OWNED char *jobs =
         node_tool_output((struct node_tool){.argv = jobs_argv, .limit_ms = ASK_MS});
     char unit[200], type[20], state[20];
@@ -145,12 +144,9 @@ static char *why_up(void)
     }
     if (jobs != NULL && !begun && text.size == 0) {
         cau_text_say(&text, "systemd has no reboot job queued");
-        CAU_OWNED char *locks =
-            node_tool_output((struct node_tool){.argv = locks_argv, .limit_ms = ASK_MS});
-        for (char *rest = locks, *line; (line = strsep(&rest, "\n")) != NULL;) {
-            if (strstr(line, "shutdown") != NULL && strstr(line, "block") != NULL) {
-                cau_text_printf(&text, "; inhibited by %.*s", (int)strcspn(line, " "), line);
-            }
+        CAU_OWNED char *inhibitors = shutdown_inhibitors();
+        if (inhibitors != NULL) {
+            cau_text_printf(&text, "; inhibited by %s", inhibitors);
         }
     }
     return cau_text_take(&text);
@@ -239,7 +235,7 @@ static void begin(struct node_job *job, const char *boot)
     struct utsname running;
     kernel_running(&running);
     kernel_expect(&running, boot);
-    if (!job->clusterless) {
+    if (job->kind == KIND_PACEMAKER) {
         service_expect(boot, (cau_msec)limit_of(job) * 1000);
     }
     if (job->request->restart == CAU_RESTART_CUSTOM) {
@@ -259,12 +255,15 @@ void node_restart(struct node_job *job)
         unfinished = unfinished != NULL ? unfinished : rpm_unfinished();
         CAU_OWNED char *unfit = unfinished == NULL ? next_boot_check(job) : NULL;
         CAU_OWNED char *bad_file = next_boot_check_files(job, true);
+        CAU_OWNED char *inhibitors = shutdown_inhibitors();
         if (unfinished != NULL) { /* it might not come up again */
             node_say_end(job, CAU_RC_FAILED, 0, "%s", unfinished);
         } else if (unfit != NULL) {
             node_say_end(job, CAU_RC_FAILED, 0, "not restarted: %s", unfit);
         } else if (bad_file != NULL) {
             node_say_unfit(job, CAU_WHY_WOULD_NOT_RETURN, 0, bad_file);
+        } else if (inhibitors != NULL) { /* newer than the coordinator's last view [SPEC 2.16] */
+            node_say_end(job, CAU_RC_FAILED, 0, "not restarted: inhibited by %s", inhibitors);
         } else {
             begin(job, boot);
         }

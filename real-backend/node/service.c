@@ -2,7 +2,8 @@
  *
  * Nothing is enabled: whoever wants a node to stay out after a crash keeps that. Only a restart
  * that Caucus ordered ends as it began. NODE_STATE/start-again has the boot before, the moment
- * after which it is void, and the units, a line each; whoever removes it starts them. */
+ * after which it is void, the units that the boot does not start, and all units that were active, a
+ * line each; whoever removes it starts them. */
 #include "real-backend/node/service.h"
 
 #include "core/util/clock.h"
@@ -103,10 +104,39 @@ void service_expect(const char *boot, cau_msec limit_ms)
     units_list_active(&active);
     CAU_OWNED char *list = list_disabled(&active, false);
     service_forget(); /* one of an earlier restart */
-    if (*list != '\0') {
+    if (active.count > 0) {
+        CAU_OWNED char *all = strv_join(&active, " ");
         CAU_OWNED char *text =
-            xasprintf("%s\n%" PRId64 "\n%s\n", boot, clock_wall_ms() + limit_ms, list);
+            xasprintf("%s\n%" PRId64 "\n%s\n%s\n", boot, clock_wall_ms() + limit_ms, list, all);
         node_write(MEMORY, text);
+    }
+}
+
+/* Waits for the end of the boot. Returns false if it has not come by `deadline`. */
+static bool await_boot(cau_msec deadline)
+{
+    while (clock_wall_ms() < deadline) {
+        const char *const argv[] = {"systemctl", "is-system-running", NULL};
+        NODE_TOOL tool = {.argv = argv, .limit_ms = TOOL_MS};
+        if (node_tool_run(&tool) != 0 || node_canceled()) {
+            return false;
+        }
+        if (*tool.output != '\0' && !starts_with(tool.output, "starting") &&
+            !starts_with(tool.output, "initializing")) {
+            return !starts_with(tool.output, "stopping");
+        }
+        sleep(1);
+    }
+    return false;
+}
+
+/* Starts the units that the boot does not start. If a daemon of the stack has failed by the end of
+ * the boot, for example because the network was late, all units get one more start. */
+static void start_after_boot(const char *disabled, const char *all, cau_msec deadline)
+{
+    units_start_again(disabled, "restart");
+    if (await_boot(deadline) && units_stack_has_failed()) {
+        units_start_again(all, "failure at boot");
     }
 }
 
@@ -115,13 +145,14 @@ void service_start_again(const char *boot)
     CAU_OWNED char *text = node_read(MEMORY);
     char *rest = text;
     const char *before = strsep(&rest, "\n"), *until = strsep(&rest, "\n");
-    const char *list = strsep(&rest, "\n");
+    const char *disabled = strsep(&rest, "\n"), *all = strsep(&rest, "\n");
+    cau_msec deadline = strtoll(wire_text(until), NULL, 10);
     /* of several processes only one removes the file */
-    if (list != NULL && strcmp(before, boot) != 0 && node_unlink(MEMORY) &&
-        clock_wall_ms() < strtoll(until, NULL, 10) && fork() == 0) {
+    if (disabled != NULL && strcmp(before, boot) != 0 && node_unlink(MEMORY) &&
+        clock_wall_ms() < deadline && fork() == 0) {
         close_range(3, ~0u, 0); /* it goes on when the session ends */
         setsid();
-        units_start_again(list, "restart");
+        start_after_boot(disabled, wire_text(all), deadline);
         _exit(0);
     }
 }

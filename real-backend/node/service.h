@@ -1,4 +1,4 @@
-/* Cluster services that do not start at boot: `pcs cluster setup` leaves them so. */
+/* Cluster services that do not start at boot: `pcs cluster setup` leaves them so, or they fail. */
 #ifndef NODE_SERVICE_H
 #define NODE_SERVICE_H
 
@@ -12,7 +12,8 @@ char *service_not_at_boot(void);
 void service_expect(const char *boot, cau_msec limit_ms);
 void service_forget(void);
 
-/* Starts them if this is the boot after that restart: once, without waiting, and with a note. */
+/* Starts them if this is the boot after that restart: without waiting, and with a note. Those
+ * that were active get one more start if the stack has failed during the boot. */
 void service_start_again(const char *boot);
 
 /* An installation in a cluster. Units of the cluster (units.h) that a package has stopped are

@@ -10,7 +10,9 @@
 
 #include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/cluster/document.h"
 #include "real-backend/node/jobs.h"
+#include "real-backend/node/kinds.h"
 #include "real-backend/node/look.h"
 
 #include <errno.h>
@@ -34,7 +36,8 @@ struct session {
     size_t out_sent; /* bytes at the front of `out` that have been written */
     uint64_t last_n;
     cau_msec watcher_at; /* no watcher before */
-    bool clusterless, watching, watch_cluster;
+    enum cluster_kind kind;
+    bool watching, watch_cluster, watch_inhibitors;
 };
 
 /* ---- lines up ---- */
@@ -113,7 +116,8 @@ static void start_watcher(struct session *session)
 {
     struct child child;
     session->watcher_at = clock_monotonic_ms() + AGAIN_MS;
-    if (watcher_start(&child, session->watch_cluster, session->clusterless) == 0) {
+    if (watcher_start(&child, session->watch_cluster, session->watch_inhibitors, session->kind) ==
+        0) {
         *ARRAY_APPEND(session->children, session->child_count) = child;
         pass_looks(session, 0);
     }
@@ -142,9 +146,14 @@ static void end_child(struct session *session, size_t index)
 
 static void watch(struct session *session, const struct wire_request *request)
 {
+    const struct document_store *store = node_kinds[session->kind].store;
+    if (store != NULL) {
+        store->is_reachable(); /* reads its settings once, for all the children of a long session */
+    }
     stop_watcher(session);
     session->watching = true;
     session->watch_cluster = request->cluster;
+    session->watch_inhibitors = request->inhibitors;
     start_watcher(session);
     say_end(session, request->n, CAU_RC_OK, "");
 }
@@ -169,7 +178,7 @@ static void ask_look(struct session *session, uint64_t n, bool lock)
 static void start_job(struct session *session, const struct wire_request *request)
 {
     struct child child;
-    if (job_start(&child, request, session->clusterless) != 0) {
+    if (job_start(&child, request, session->kind) != 0) {
         say_end(session, request->n, CAU_RC_FAILED, "could not start a process for the request");
         return;
     }
@@ -292,9 +301,9 @@ static void session_done(struct session *session)
     free(session->out.data);
 }
 
-void node_session(bool clusterless)
+void node_session(enum cluster_kind kind)
 {
-    struct session session = {.clusterless = clusterless};
+    struct session session = {.kind = kind};
     int flags = fcntl(STDOUT_FILENO, F_GETFL);
     signal(SIGPIPE, SIG_IGN);
     fcntl(STDOUT_FILENO, F_SETFL, flags | O_NONBLOCK);

@@ -2,9 +2,9 @@
 #ifndef NODE_SESSION_H
 #define NODE_SESSION_H
 
-#include <stdbool.h>
+#include "real-backend/protocol/kind.h"
 
 /* Runs until standard input ends. */
-void node_session(bool clusterless);
+void node_session(enum cluster_kind kind);
 
 #endif

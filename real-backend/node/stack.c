@@ -51,7 +51,7 @@ static char *stop_stack(void)
         return xstrdup("the cluster stack cannot be stopped: Pacemaker does not run as a unit "
                        "of systemd; see the option stop_cluster_stack");
     }
-    CAU_OWNED char *bad_file = corosync_conf_check();
+    CAU_OWNED char *bad_file = corosync_conf_check(NULL);
     if (bad_file != NULL) {
         return xasprintf("the cluster stack was not stopped: %s", bad_file);
     }

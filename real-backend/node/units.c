@@ -227,6 +227,31 @@ void units_daemons_clear(struct units_daemons *daemons)
     strv_clear(&daemons->starting);
 }
 
+char *units_list_failed(void)
+{
+    const char *const argv[] = {"systemctl",   "list-units", "--failed", "--plain",
+                                "--no-legend", "--full",     NULL};
+    CAU_OWNED char *units = node_tool_output((struct node_tool){.argv = argv, .limit_ms = 3000});
+    CAU_TEXT(text);
+    for (const char *line = wire_text(units); *line != '\0'; line += strcspn(line, "\n")) {
+        line += strspn(line, " \n");
+        cau_text_say(&text, text.size == 0 || *line == '\0' ? "" : " ");
+        cau_text_add(&text, line, strcspn(line, " \n"));
+    }
+    return cau_text_take(&text);
+}
+
+bool units_stack_has_failed(void)
+{
+    CAU_OWNED char *failed = units_list_failed();
+    for (char *rest = failed, *unit; (unit = strsep(&rest, " ")) != NULL;) {
+        if (units_is_stack(unit) || is_service(unit, "sbd")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 char *units_systemctl(const char *command, const char *units, cau_msec limit_ms)
 {
     STRV argv = {0};

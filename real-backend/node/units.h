@@ -27,6 +27,12 @@ struct units_daemons {
 bool units_list_daemons(struct units_daemons *ret);
 void units_daemons_clear(struct units_daemons *daemons);
 
+/* Returns the names of all failed units, separated by blanks (malloc'd). */
+char *units_list_failed(void);
+
+/* Has a unit of the stack failed, or sbd, without which Corosync does not start? */
+bool units_stack_has_failed(void);
+
 /* Is this unit a part of the stack itself? */
 bool units_is_stack(const char *unit);
 

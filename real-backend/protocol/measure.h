@@ -11,6 +11,9 @@ enum measure_kind {
     MEASURE_UNIT = 'u',   /* only active ones; an empty name means that their list is complete */
     MEASURE_SBD = 's',    /* likewise, the readable disks */
     MEASURE_DAEMON = 'd', /* likewise, the systemd services that are active, starting or failed */
+    /* The state lists the ids of the peers that a Corosync link connects to, separated by commas,
+     * and the detail is its address. An empty name means that the list of links is complete. */
+    MEASURE_LINK = 'l',
     /* The coordinator derives the others from the cluster's state. */
     MEASURE_QDEVICE = 'q',   /* without a name */
     MEASURE_FOUND = 'p',     /* Pacemaker's probe found it active; "stopped" if it has been since */
@@ -24,5 +27,6 @@ enum measure_kind {
 #define MEASURE_FAILED   "failed"
 #define MEASURE_HOSTED   "hosted"  /* Pacemaker runs it on the node */
 #define MEASURE_SKIPPED  "skipped" /* it was not measured */
+#define MEASURE_NO_PEERS "none"
 
 #endif

@@ -42,11 +42,12 @@ static const char *const verbs[] = {
     [WIRE_HISTORY] = "History",
     [WIRE_KEEP] = "Keep",
     [WIRE_DEMOTING] = "Demoting",
-    [WIRE_RELEASE] = "Release",
+    [WIRE_BAN] = "Ban",
     [WIRE_MEASURE] = "Measure",
     [WIRE_SCHEDULE] = "Schedule",
     [WIRE_USES] = "Uses",
     [WIRE_DEDUPLICATE] = "Deduplicate",
+    [WIRE_REMOVE] = "Remove",
 };
 _Static_assert(ARRAY_SIZE(verbs) == WIRE_VERBS, "a word for each verb");
 const struct cau_words wire_words_verb = {"verb", verbs, ARRAY_SIZE(verbs)};
@@ -114,6 +115,7 @@ static const struct cau_field update_rows[] = {
     PLAIN(struct wire_update, previous, TEXT),
     PLAIN(struct wire_update, undo_obstacle, TEXT),
     PLAIN(struct wire_update, security, BOOL),
+    PLAIN(struct wire_update, advisories, TEXT),
     PLAIN(struct wire_update, size, UINT),
     PLAIN(struct wire_update, error, INT),
     WORD(struct wire_update, outcome, outcome),
@@ -129,9 +131,12 @@ const struct cau_fields wire_fields_update = WIRE_FIELDS(struct wire_update, "up
 static const struct cau_field packages_rows[] = {
     COUNTED(struct wire_packages, approved, TEXTS, approved_count),
     COUNTED(struct wire_packages, suspects, TEXTS, suspect_count),
+    PLAIN(struct wire_packages, advisory, TEXT),
     PLAIN(struct wire_packages, only_approved, BOOL),
     PLAIN(struct wire_packages, allow_missing, BOOL),
     PLAIN(struct wire_packages, keep_old, BOOL),
+    PLAIN(struct wire_packages, must_keep_old, BOOL),
+    PLAIN(struct wire_packages, may_lack_old, BOOL),
     PLAIN(struct wire_packages, keep_earlier, BOOL),
     PLAIN(struct wire_packages, list_installed, BOOL),
 };
@@ -145,21 +150,10 @@ static const struct cau_field agent_rows[] = {
 };
 static const struct cau_fields agent = WIRE_FIELDS(struct wire_agent, "agent", agent_rows);
 
-static const struct cau_field hold_rows[] = {
-    NEEDED(struct wire_hold, id, TEXT),
-    NEEDED(struct wire_hold, clone, TEXT),
-    NEEDED(struct wire_hold, node, TEXT),
-    NEEDED(struct wire_hold, node_id, TEXT),
-    PART(struct wire_hold, min_score, pair),
-    PARTS(struct wire_hold, unchanged, pair, unchanged_count),
-};
-static const struct cau_fields hold = WIRE_FIELDS(struct wire_hold, "hold", hold_rows);
-
 static const struct cau_field ban_rows[] = {
     NEEDED(struct wire_ban, id, TEXT),
-    NEEDED(struct wire_ban, clone, TEXT),
-    PLAIN(struct wire_ban, promotion_only, BOOL),
-    PLAIN(struct wire_ban, lift, BOOL),
+    NEEDED(struct wire_ban, node, TEXT),
+    PARTS(struct wire_ban, resources, pair, resource_count),
 };
 static const struct cau_fields ban = WIRE_FIELDS(struct wire_ban, "ban", ban_rows);
 
@@ -195,15 +189,14 @@ static const struct cau_field request_rows[] = {
     PARTS(struct wire_request, updates, wire_fields_update, update_count),
     WORD(struct wire_request, restart, restart),
     ROW(struct wire_request, failback, WORD, .width = 1, .words = &words_failback),
-    PARTS(struct wire_request, holds, hold, hold_count),
-    COUNTED(struct wire_request, releases, TEXTS, release_count),
+    COUNTED(struct wire_request, lifts, TEXTS, lift_count),
     PARTS(struct wire_request, bans, ban, ban_count),
-    COUNTED(struct wire_request, primaries, TEXTS, primary_count),
     PARTS(struct wire_request, agents, agent, agent_count),
     PLAIN(struct wire_request, limit_s, UINT),
     PLAIN(struct wire_request, bypass, BOOL),
     PLAIN(struct wire_request, clear, BOOL),
     PLAIN(struct wire_request, cluster, BOOL),
+    PLAIN(struct wire_request, inhibitors, BOOL),
     PLAIN(struct wire_request, skip_checks, BOOL),
     ROW(struct wire_request, packages, STRUCT, .sub = &wire_fields_packages),
     PLAIN(struct wire_request, lock, BOOL),
@@ -227,7 +220,9 @@ static const struct cau_field node_rows[] = {
     PLAIN(struct wire_node, kernel_failed, BOOL), PLAIN(struct wire_node, replication, TEXT),
     PLAIN(struct wire_node, kernel, TEXT),        PLAIN(struct wire_node, waiting_kernel, TEXT),
     PLAIN(struct wire_node, old_kernel, BOOL),    PLAIN(struct wire_node, follows_shutdown, BOOL),
-    PLAIN(struct wire_node, sbd_delay_ms, UINT),  PLAIN(struct wire_node, runs_cluster, BOOL),
+    PLAIN(struct wire_node, sbd_delay_ms, UINT),  PLAIN(struct wire_node, other_cluster, TEXT),
+    PLAIN(struct wire_node, lacks_store, BOOL),   PLAIN(struct wire_node, seen_epoch, UINT),
+    PLAIN(struct wire_node, inhibitors, TEXT),
 };
 static const struct cau_fields node = WIRE_FIELDS(struct wire_node, "node", node_rows);
 
@@ -238,6 +233,7 @@ static const struct cau_field cluster_rows[] = {
     PLAIN(struct wire_cluster, quorum_before, MSEC), PLAIN(struct wire_cluster, quorum_after, MSEC),
     PLAIN(struct wire_cluster, holder, TEXT),        PLAIN(struct wire_cluster, fencing, TEXT),
     PLAIN(struct wire_cluster, too_large, BOOL),     PLAIN(struct wire_cluster, marks, TEXT),
+    PLAIN(struct wire_cluster, patroni, TEXT),
 };
 static const struct cau_fields cluster = WIRE_FIELDS(struct wire_cluster, "cluster", cluster_rows);
 

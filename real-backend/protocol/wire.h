@@ -15,6 +15,7 @@
 #include "core/driver/fields.h"
 #include "core/event.h"
 #include "core/util/alloc.h"
+#include "real-backend/protocol/kind.h"
 
 #define WIRE_VERSION 1
 #define WIRE_KEY     64  /* bytes of a key, and its NUL */
@@ -25,6 +26,9 @@
 #define WIRE_DIGEST   40                  /* bytes of wire_digest, and its NUL */
 
 #define WIRE_LATEST_RUNS 20u /* older runs say little about a cluster of today */
+
+/* Each coordinator stores who has started it in this file of its run, followed by its epoch. */
+#define WIRE_STARTED_BY "started-by-"
 
 /* The names of the self-updating role's run directories, for fnmatch, and their ending. */
 #define WIRE_ROLE_RUNS    "*" WIRE_ROLE_ENDING
@@ -67,17 +71,19 @@ enum wire_verb {
     WIRE_MANAGE,      /* name (an action of `caucus plugin`), plugin, arguments, text (base64) */
     WIRE_CHECK,       /* node, arguments (probe -> operand): notes, see check/probe.h */
     WIRE_HISTORY,     /* run, or none for all runs in brief: notes "RUN/FILE" with what can be read
-                         of reports and records, and "damaged" with such a name */
+                         of reports and records, and "damaged" with such a name. In brief, only the
+                         results of those updates are kept that contain `text` */
     WIRE_KEEP,        /* text: how many runs to keep, or none; the end tells the number */
     WIRE_DEDUPLICATE, /* expect: the lock as it must be; away: ids of nvpairs, of which the first
                          gets the value `text` and the others are deleted */
     WIRE_DEMOTING,    /* limit_s: this node's PostgreSQL primary is being drained; see
                          replication/senders.h */
-    WIRE_RELEASE,     /* key, node, node_id; releases; holds and bans, which are for that node */
+    WIRE_BAN,         /* key, node, node_id; bans, lifts */
     WIRE_MEASURE,     /* node (its own name), agents, limit_s: notes, see measure.h */
     WIRE_SCHEDULE,    /* arguments: CIBs; for each a note of its name, with crm_simulate's XML */
     WIRE_USES,        /* agents, limit_s: note "packages", those that the agents use; see uses.c.
                          Without agents, those whose own installation has failed */
+    WIRE_REMOVE,      /* name: see removal.h */
     WIRE_VERBS
 };
 
@@ -123,6 +129,7 @@ struct wire_update {
     const char *log;         /* likewise: the last lines of what the tool printed, or NULL */
     const char *previous; /* the version that it replaces on this node; "" = none, NULL = unknown */
     const char *undo_obstacle; /* why it could not be undone; "" = it could, NULL = unknown */
+    const char *advisories;    /* see core/driver/advisories.h; NULL = unknown */
     uint64_t size;             /* bytes to download; 0 = nothing or not known */
     int32_t error;
     uint8_t outcome; /* enum cau_update_outcome */
@@ -133,20 +140,11 @@ struct wire_update {
     bool unfinished;    /* this version is on the node in part, neither installed nor absent */
 };
 
-/* See node/cluster/hold.h. */
-struct wire_hold {
-    const char *id, *clone;
-    const char *node, *node_id; /* of the primary */
-    struct wire_pair min_score; /* the attribute with its promotion score, and the lowest value */
-    const struct wire_pair *unchanged; /* attributes of that node; no value: undefined */
-    uint32_t unchanged_count;
-};
-
-/* Likewise. It applies to the request's node. */
+/* See node/cluster/ban.h. */
 struct wire_ban {
-    const char *id, *clone;
-    bool promotion_only;
-    bool lift; /* it is deleted, after the request's holds have been written */
+    const char *id, *node;
+    const struct wire_pair *resources; /* id -> the role that is banned */
+    uint32_t resource_count;
 };
 
 /* A resource or fence device, whose agent is to check it on this node. */
@@ -161,19 +159,29 @@ struct wire_agent {
 struct wire_packages {
     const char *const *approved; /* see approval.h */
     const char *const *suspects; /* SCAN: ids for the note WIRE_NOTE_WITHDRAWN */
+    const char *advisory;        /* SCAN with list_installed: the id for WIRE_NOTE_FIXED */
     uint32_t approved_count, suspect_count;
     bool only_approved;  /* SCAN: offer no other versions */
     bool allow_missing;  /* SCAN: report approved versions that are unavailable, and go on */
     bool list_installed; /* SCAN: offer nothing, and only send the notes below */
     bool keep_old;       /* STAGE: keep the files for a rollback; SCAN: predict that */
+    bool must_keep_old;  /* STAGE: fail with WIRE_NOTE_NOT_KEPT if they cannot be kept */
+    bool may_lack_old;   /* except for files that cannot be obtained, as was predicted */
     bool keep_earlier;   /* some node is marked: delete no such files of earlier runs */
 };
 extern const struct cau_fields wire_fields_packages;
 
+/* Begins the undo_obstacle of an update whose old package cannot be obtained. */
+#define WIRE_OLD_UNAVAILABLE "no repository has "
+
 #define WIRE_NOTE_INSTALLED  "installed"  /* "installed: ID, ID" */
 #define WIRE_NOTE_UNFINISHED "unfinished" /* likewise */
 #define WIRE_NOTE_WITHDRAWN  "withdrawn"  /* likewise: suspects that no repository has */
+#define WIRE_NOTE_NOT_KEPT   "not-kept"   /* STAGE: why must_keep_old cannot be met */
 #define WIRE_NOTE_RESTART    "restart"    /* why installed packages are not in effect */
+/* "fixed: NAME=VERSION, NAME<=VERSION": the version that brought an advisory's fix, or one that has
+ * it already. The node need not have installed it. */
+#define WIRE_NOTE_FIXED      "fixed"
 
 struct wire_request {
     uint64_t n;      /* rises, from 1 */
@@ -192,12 +200,9 @@ struct wire_request {
     const struct wire_update *updates;
     struct wire_packages packages;
     const struct wire_agent *agents;
-    const struct wire_hold *holds;
-    const char *const *releases; /* ids of holds to delete, before any is written */
-    const struct wire_ban *bans;
-    const char *const *primaries; /* RESUME, RELEASE: ids of nodes that must still be members */
-    uint32_t ban_count, primary_count;
-    uint32_t agent_count, hold_count, release_count, suspect_count;
+    const struct wire_ban *bans; /* SUSPEND, BAN */
+    const char *const *lifts;    /* BAN: ids of constraints to delete after that */
+    uint32_t ban_count, lift_count, agent_count, suspect_count;
     uint32_t away_count, argument_count, pin_count, update_count;
     uint32_t limit_s; /* RESTART, RESUME: how long it is waited for; 0 = not said */
     uint8_t verb;     /* enum wire_verb */
@@ -214,10 +219,15 @@ struct wire_request {
                     wire_digest is in `arguments` under the note's name. A FETCH without `name`
                     gets only what a successor needs */
     bool cluster;
+    bool inhibitors;  /* WATCH: report those too, at the cost of one more command in each look */
     bool skip_checks; /* SCAN: of packages and space */
     bool lock;        /* LOOK: tell also the lock in this node's own copy of the CIB */
     bool stop_stack;  /* INSTALL: with Pacemaker and Corosync stopped */
 };
+
+#define WIRE_RUNS_PACEMAKER "Corosync or Pacemaker"
+#define WIRE_RUNS_PATRONI   "Patroni"
+#define WIRE_RUNS_ETCD      "etcd"
 
 /* What only the node itself knows. */
 struct wire_node {
@@ -237,11 +247,14 @@ struct wire_node {
         *replication;   /* of the databases whose primary it has: see coordinator/replication.h */
     const char *sbd;    /* why it does not read a majority of its SBD disks, or "" */
     const char *kernel; /* uname -r */
+    const char *other_cluster;  /* WIRE_RUNS_...: software of another kind than it was asked as */
+    const char *inhibitors;     /* the programs that block a shutdown, or "" */
     const char *waiting_kernel; /* a newer one that is installed, or "" */
     uint64_t sbd_delay_ms;      /* by which sbd delays each start of Pacemaker, if it is in use */
+    uint64_t seen_epoch;        /* the highest epoch of the lock that it has seen, or 0 */
     bool old_kernel;            /* it has booted since that one was installed */
     bool follows_shutdown;      /* its previous boot is known to have ended in an orderly way */
-    bool runs_cluster; /* it was asked as a single machine, but Corosync or Pacemaker answers */
+    bool lacks_store; /* it can neither read nor write the store, like a node with only etcd */
     bool has_sbd_disks;
     bool restart_needed;
     bool kernel_failed; /* see trial.h */
@@ -267,6 +280,7 @@ struct wire_cluster {
     const char *store;    /* without Pacemaker: the node's own store, see store.h; else "" */
     const char *holder;   /* likewise: who has its lock */
     const char *marks;    /* likewise: its mark */
+    const char *patroni;  /* see node/patroni/state.h */
     bool too_large;       /* the CIB or a tool's output exceeds NODE_OUTPUT_MAX, and is left out */
 };
 

@@ -23,7 +23,8 @@ static void tell(const struct run *run, uint32_t group)
 void run_keep_apart(struct run *run, const struct real_answer *answer)
 {
     const struct snapshot *snapshot = &answer->snapshot;
-    if (run->request->clusterless || run->scenario->options.policy.max_parallel_nodes < 2) {
+    if (!real_kinds[run->cluster.kind].has_cib ||
+        run->scenario->options.policy.max_parallel_nodes < 2) {
         return;
     }
     CAU_TEXT(notes);
@@ -38,6 +39,7 @@ void run_keep_apart(struct run *run, const struct real_answer *answer)
         struct scenario_node *node = &run->scenario->nodes[i];
         const struct snapshot_node *seen = snapshot_find_node(snapshot, node->name);
         node->conflict_groups = seen == NULL ? 0 : groups[seen->facts.node];
+        run->made.nodes[i].conflict_groups = node->conflict_groups;
     }
     for (uint32_t group = 0; groups != NULL && group < 32; group++) {
         tell(run, group);

@@ -71,7 +71,8 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
         return code;
     }
     if (answer->snapshot.lock.phase == CAU_LOCK_FREE && !rests && !waited) {
-        run_say(request, "there is no run in progress on cluster %s", capture_name(answer));
+        run_say(request, "there is no run in progress on cluster %s%s", capture_name(answer),
+                streq(kinds[kind].command, "continue") ? "; " RUN_AFTER_STOP : "");
         return CAU_EXIT_REFUSED;
     }
     CAU_OWNED char *who = run_who();
@@ -143,7 +144,7 @@ int run_cmd_leave_out(struct run_request *request)
     const char *name = options->suspend_node != NULL ? options->suspend_node : options->resume_node;
     RUN_CLUSTER cluster = {0};
     RUN_ANSWER answer = {0};
-    if (request->clusterless) {
+    if (kind_of_backend(request->backend) == KIND_MACHINE) {
         run_say(request, "a single machine without a cluster has no node to exclude");
         return CAU_EXIT_USAGE;
     }

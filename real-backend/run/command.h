@@ -21,7 +21,8 @@ enum run_which {
     RUN_PLUGIN = 1u << 6,
     RUN_CHECK = 1u << 7,
     RUN_ROLE = 1u << 8,
-    RUN_ANY = 511u,
+    RUN_REMOVE = 1u << 9,
+    RUN_ANY = 1023u,
 };
 
 struct run_request;
@@ -48,6 +49,8 @@ struct run_setting {
 /* How long an answer of the cluster is waited for: on a slow machine ssh alone may take half of it.
  */
 #define RUN_ASK_MS 60000
+
+#define RUN_AFTER_STOP "after a stop, `caucus status` shows the command that does what remains"
 
 /* The plan that a run follows: see saved_plan/saved_plan.h. */
 struct saved_plan {
@@ -79,10 +82,13 @@ struct run_request {
     struct saved_plan plan;
     const char *corosync; /* `check` of a saved configuration: --corosync-conf, or NULL */
     bool send_notice;     /* `check`: a real one to each receiver */
+    bool for_plan;        /* `check`: the findings go into the files of a plan */
     char *skip;           /* `check`, `run`: rules, apart by commas; or NULL */
     cau_msec wait_ms;     /* `lock take`, `status`: for somebody else's lock */
     bool details;
-    bool json, progress, quiet, resume, take_over, when_expired, if_any, clusterless, no_forecast;
+    bool delete_history, delete_old_packages; /* `remove` */
+    const char *backend;                      /* NULL: not given */
+    bool json, progress, quiet, resume, take_over, when_expired, if_any, no_forecast;
     const char *approved;       /* see history/approved.h; or NULL */
     struct cau_options options; /* defaults, profile, command line */
     struct run_setting settings[RUN_SETTINGS_MAX];
@@ -151,9 +157,6 @@ static inline cau_msec run_now(void)
  * exit code after a message. */
 int run_draw_guid(const struct run_request *request, struct cau_guid *ret);
 
-/* Prints the holds on primaries that a run has left behind. */
-void run_print_holds(FILE *file, const struct snapshot *snapshot);
-
 /* Would the cluster keep quorum without this node? */
 bool run_can_be_missed(const struct snapshot *snapshot, const struct snapshot_node *node);
 
@@ -167,5 +170,6 @@ int run_cmd_ask(struct run_request *request);
 int run_cmd_plugin(struct run_request *request);
 int run_cmd_lock(struct run_request *request);
 int run_cmd_role(struct run_request *request);
+int run_cmd_remove(struct run_request *request);
 
 #endif

@@ -6,6 +6,7 @@
  * again when it is resumed. */
 #include "real-backend/run/drive.h"
 #include "real-backend/run/account/account.h"
+#include "real-backend/run/audit/starter.h"
 #include "real-backend/run/marks/auto_rollback.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
@@ -166,6 +167,7 @@ static void do_due(struct run *run)
     resting = status.rests_until != 0;
     saved_plan_upload(run);
     run_upload_options(run);
+    run_upload_starter(run);
     fetch_due(run);
     run_warn_of_pins(run);
     if (run->records_due) {
@@ -391,6 +393,12 @@ static char *saved_file(void *ctx, uint32_t index, char **ret_name)
     return NULL;
 }
 
+static void on_reply(void *ctx, const struct cau_action *action, const struct wire_said *reply)
+{
+    run_left_out_on_reply(ctx, action, reply);
+    saved_plan_on_reply(ctx, action, reply);
+}
+
 static void say_sentence(void *ctx, const char *sentence)
 {
     struct run *run = ctx;
@@ -536,7 +544,8 @@ int run_connect(struct run *run)
         .report = saved_file,
         .say = say_sentence,
         .at_risk = preflight_on_risk,
-        .on_reply = run_left_out_on_reply,
+        .on_reply = on_reply,
+        .demand_old_packages = saved_plan_demand_old_packages,
         .beat = show,
         .looked = on_snapshot,
         .add_suspects = run_add_suspects,
@@ -622,6 +631,7 @@ int run_drive(struct run *run, enum cau_event_kind first)
 void run_done(struct run *run)
 {
     cJSON_Delete(run->past);
+    cJSON_Delete(run->offers);
     run_waiting_end(&run->waiting, run);
     cau_driver_done(&run->driver);
     if (run->backend != NULL) {

@@ -54,6 +54,8 @@ struct run {
     char *forecast;             /* what the run will be like, as JSON; or NULL */
     char *forecast_text;        /* the same in a dozen lines */
     struct run_courses courses; /* of the simulated runs behind it */
+    struct cJSON *offers;       /* as in struct run_captured, before the run; or NULL */
+    bool has_other_work;        /* see account/question.h */
     struct run_live live;       /* its path is NULL unless it is open */
     char *report;               /* the text of report.json as it was last folded, or NULL */
     struct cJSON *past;         /* see account/past.h; or NULL */
@@ -86,6 +88,8 @@ struct run {
     bool progress;     /* lines are told */
     bool view;         /* it is shown on request->terminal */
     bool step_said;    /* that it is paused after a node */
+
+    bool starter_uploaded; /* see audit/starter.h */
     struct cau_screen screen;
     cau_msec shown_at;
     int signals_seen;
@@ -178,7 +182,7 @@ void run_warn_of_pins(struct run *run);
 /* A run that another process of this host left: resume.c. Returns the run's exit code. */
 int run_resume(struct run *run);
 
-/* With several nodes out at once: which of them may not be, told and put into the scenario. */
+/* With several nodes out at once: which of them may not be, told and put into the plan. */
 void run_keep_apart(struct run *run, const struct real_answer *answer);
 
 /* What an operator should know before. `told`: by the nodes themselves, or NULL. */

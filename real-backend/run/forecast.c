@@ -4,6 +4,7 @@
 #include "core/cli/options_notes.h"
 #include "core/cli/wrap.h"
 #include "core/driver/exit.h"
+#include "core/driver/report/json_tree.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
 #include "core/util/plain.h"
@@ -96,6 +97,21 @@ static void assume_late_elections(struct scenario *scenario)
     }
 }
 
+/* Returns the malloc'd text of a scenario whose run begins now, or NULL with a message. */
+static char *write_run(struct scenario *scenario, char **reterr_why)
+{
+    /* the defaults that depend on the cluster, since all are written out */
+    if (cau_options_fit(&scenario->options, scenario->node_count, reterr_why) != 0 ||
+        cau_options_fit(&scenario->coordinators[0].options, scenario->node_count, reterr_why) !=
+            0) {
+        return NULL;
+    }
+    assume_late_elections(scenario);
+    scenario->start_ms = run_now();
+    scenario->options.what_if = scenario->coordinators[0].options.what_if = false;
+    return scenario_write_redacted(scenario);
+}
+
 /* The text again, with the durations of earlier runs and the options of this one. */
 static char *with_options(const struct cau_options *options, const struct capture_subject *subject,
                           const char *text, char **reterr_why)
@@ -104,19 +120,10 @@ static char *with_options(const struct cau_options *options, const struct captur
     if (scenario == NULL) {
         return NULL;
     }
-    char *whole = NULL;
     CAU_OWNED char *home = run_live_home();
     capture_history(subject, home, scenario);
     run_set_options(options, &subject->answer->snapshot, scenario);
-    /* the defaults that depend on the cluster, since all are written out */
-    if (cau_options_fit(&scenario->options, scenario->node_count, reterr_why) == 0 &&
-        cau_options_fit(&scenario->coordinators[0].options, scenario->node_count, reterr_why) ==
-            0) {
-        assume_late_elections(scenario);
-        scenario->start_ms = run_now();
-        scenario->options.what_if = scenario->coordinators[0].options.what_if = false;
-        whole = scenario_write_redacted(scenario);
-    }
+    char *whole = write_run(scenario, reterr_why);
     scenario_free(scenario);
     return whole;
 }
@@ -137,6 +144,7 @@ static char *describe(const struct cau_options *options, const char *plugin,
             scans[i].arguments = run_arguments(options, i, &scans[i].argument_count);
         }
         scans[i].skip_checks = options->skip_update_checks;
+        scans[i].packages.keep_old = subject.predicts_undo && options->keep_old_packages;
         scans[i].pin_count = real_texts_pins(subject.approved, (uint8_t)i, &scans[i].pins);
         real_texts_prepare_scan(subject.approved, (uint8_t)i, &scans[i]);
     }
@@ -154,6 +162,28 @@ void run_captured_clear(struct run_captured *captured)
     free(captured->notes);
     free(captured->why);
     strv_clear(&captured->failures);
+    cJSON_Delete(captured->offers);
+}
+
+void run_adopt_offers(struct run *run, struct run_captured *captured)
+{
+    cJSON_Delete(run->offers);
+    run->offers = captured->offers;
+    captured->offers = NULL;
+}
+
+/* Returns a copy with the offers of the nodes that take part in the run. */
+static cJSON *select_offers(const cJSON *offers, const struct snapshot *snapshot,
+                            const struct cau_options *options)
+{
+    cJSON *selected = xcheck(cJSON_CreateArray());
+    JSON_FOR_EACH (offer, offers) {
+        const char *node = json_get(offer, "Nodes")->child->valuestring;
+        if (run_takes_part(snapshot_find_node(snapshot, node), options)) {
+            json_append(selected, cJSON_Duplicate(offer, true));
+        }
+    }
+    return selected;
 }
 
 static void capture(struct run_captured *ret, const struct cau_options *options, const char *plugin,
@@ -161,7 +191,9 @@ static void capture(struct run_captured *ret, const struct cau_options *options,
 {
     const struct snapshot *snapshot = &subject.answer->snapshot;
     CAU_OWNED char **failures = xcalloc(snapshot->node_count, sizeof *failures);
+    JSON_OWNED *offers = xcheck(cJSON_CreateArray());
     subject.scan_failures = failures;
+    subject.offers = offers;
     ret->scenario = describe(options, plugin, subject, notes, &ret->why);
     ret->notes = xstrdup(notes->data);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
@@ -170,6 +202,9 @@ static void capture(struct run_captured *ret, const struct cau_options *options,
                       cau_plain_line(failures[i]));
         }
         free(failures[i]);
+    }
+    if (ret->scenario != NULL && ret->failures.count == 0) {
+        ret->offers = select_offers(offers, snapshot, options);
     }
 }
 
@@ -182,7 +217,8 @@ void run_capture(struct run_captured *ret, const struct run *run, const struct c
                                             .cluster = &run->cluster,
                                             .cib = cib,
                                             .approved = run->texts,
-                                            .unscanned = unscanned};
+                                            .unscanned = unscanned,
+                                            .predicts_undo = run->request->plan.json != NULL};
     capture(ret, options, run->scenario->plugins[0].name, subject, &notes);
 }
 
@@ -205,8 +241,56 @@ static int load_approved(struct real_texts *texts, struct run_request *request,
     return code;
 }
 
+/* Validates the options as the simulator will, but on a scenario that needs neither the scheduler
+ * nor a scan. Returns NULL, or a malloc'd message. */
+static char *validate_options(const struct cau_options *options, const struct real_answer *answer)
+{
+    char *why = NULL;
+    struct scenario *scenario = run_scenario(answer, NULL, options, &why);
+    CAU_OWNED char *text = scenario != NULL ? write_run(scenario, &why) : NULL;
+    if (text != NULL) {
+        scenario_free(scenario_read(text, strlen(text), NULL, &why));
+    }
+    scenario_free(scenario);
+    return why;
+}
+
+static bool includes_remote_node(const struct cau_options *options, const struct snapshot *snapshot)
+{
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        if (node->facts.kind != CAU_KIND_MEMBER && run_takes_part(node, options)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Captures the cluster for a command, unless its options are invalid. A plan keeps these options,
+ * so it needs no placement if they make the run stop before any role moves. */
+static int capture_for_command(struct run_captured *ret, const struct run_request *request,
+                               struct capture_subject subject, bool for_plan,
+                               struct cau_text *notes)
+{
+    const struct cau_options *options = &request->options;
+    char *why = validate_options(options, subject.answer);
+    if (why != NULL) {
+        return run_say_why(request, why, CAU_EXIT_INPUT);
+    }
+    if (for_plan && includes_remote_node(options, &subject.answer->snapshot)) {
+        cau_text_say(notes, "placement: a role moves to the least loaded node; Pacemaker's "
+                            "scheduler is asked once all remote and guest nodes are excluded\n");
+        subject.cib = NULL;
+    }
+    capture(ret, options, wire_usual_plugin(&subject.answer->look.node), subject, notes);
+    return ret->scenario != NULL
+               ? 0
+               : run_say_why(request, xstrdup(wire_text(ret->why)), CAU_EXIT_INPUT);
+}
+
 int run_capture_request(struct run_captured *ret, struct run_request *request,
-                        const struct real_cluster *cluster, struct real_answer *answer)
+                        const struct real_cluster *cluster, struct real_answer *answer,
+                        bool for_plan)
 {
     CAU_TEXT(notes);
     CAU_OWNED char *cib = capture_cib_of(answer, &notes);
@@ -219,10 +303,7 @@ int run_capture_request(struct run_captured *ret, struct run_request *request,
                                                 .approved = approved,
                                                 .asking = {.shows_progress = capture_is_slow(cib)}};
         capture_find_sites(&answer->snapshot, &notes);
-        capture(ret, &request->options, wire_usual_plugin(&answer->look.node), subject, &notes);
-        code = ret->scenario != NULL
-                   ? 0
-                   : run_say_why(request, xstrdup(wire_text(ret->why)), CAU_EXIT_INPUT);
+        code = capture_for_command(ret, request, subject, for_plan, &notes);
     }
     real_texts_free(approved);
     return code;
@@ -232,15 +313,14 @@ int run_capture_file(struct run_captured *ret, const struct run_request *request
                      struct capture_file *file)
 {
     struct real_texts *approved = real_texts_new(); /* empty: it limits nothing */
-    const struct capture_subject subject = {
-        .answer = &file->answer, .cib = file->cib, .approved = approved};
+    const struct capture_subject subject = {.answer = &file->answer,
+                                            .cib = file->cib,
+                                            .approved = approved,
+                                            .asking = {.drains = file->drains}};
     capture_find_sites(&file->answer.snapshot, &file->notes);
-    capture(ret, &request->options, wire_usual_plugin(&file->answer.look.node), subject,
-            &file->notes);
+    int code = capture_for_command(ret, request, subject, true, &file->notes);
     real_texts_free(approved);
-    return ret->scenario != NULL
-               ? 0
-               : run_say_why(request, xstrdup(wire_text(ret->why)), CAU_EXIT_INPUT);
+    return code;
 }
 
 int run_cmd_capture(struct run_request *request)
@@ -249,7 +329,8 @@ int run_cmd_capture(struct run_request *request)
     RUN_ANSWER answer = {0};
     RUN_CAPTURED captured = {0};
     int code = run_reach(request, &cluster, &answer);
-    if (code != 0 || (code = run_capture_request(&captured, request, &cluster, &answer)) != 0) {
+    if (code != 0 ||
+        (code = run_capture_request(&captured, request, &cluster, &answer, false)) != 0) {
         return code;
     }
     fputs(captured.scenario, stdout);
@@ -264,6 +345,7 @@ void run_forecast(struct run *run, const struct real_answer *answer)
 {
     RUN_CAPTURED captured = {0};
     run_capture(&captured, run, &run->request->options, answer, NULL);
+    run_adopt_offers(run, &captured);
     run->foreseen = captured.scenario;
     captured.scenario = NULL;
     if (run->foreseen != NULL) {

@@ -10,17 +10,20 @@ struct run_captured {
     char *scenario, *why; /* one of them is NULL */
     char *notes;          /* what was assumed, a line each */
     struct strv failures; /* "NODE: MESSAGE" for each node of the run that could not be scanned */
+    cJSON *offers;        /* as in struct capture_subject; NULL unless the whole scan has worked */
 };
 #define RUN_CAPTURED CAU_AT_END(run_captured_clear) struct run_captured
 void run_captured_clear(struct run_captured *captured);
 
 void run_capture(struct run_captured *ret, const struct run *run, const struct cau_options *options,
                  const struct real_answer *answer, const struct strv *unscanned);
-/* The same without a run. Returns 0, or an exit code after a message. */
+/* The same without a run. Invalid options are refused before the scheduler is asked and the nodes
+ * are scanned. Returns 0, or an exit code after a message. */
 int run_capture_request(struct run_captured *ret, struct run_request *request,
-                        const struct real_cluster *cluster, struct real_answer *answer);
+                        const struct real_cluster *cluster, struct real_answer *answer,
+                        bool for_plan);
 
-/* The same for a saved configuration. */
+/* The same for the plan of a saved configuration. */
 int run_capture_file(struct run_captured *ret, const struct run_request *request,
                      struct capture_file *file);
 
@@ -29,6 +32,9 @@ cJSON *run_ask_simulator(const char *const *argv, const char *scenario, char **r
 
 /* Takes ownership of the JSON of an earlier forecast, and makes it the run's. */
 void run_forecast_adopt(struct run *run, char *forecast);
+
+/* Moves the offers to run->offers. */
+void run_adopt_offers(struct run *run, struct run_captured *captured);
 
 /* Asks the nodes, Pacemaker's scheduler and the simulator: fills run->forecast, or says in a note
  * why there is none. */

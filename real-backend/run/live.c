@@ -283,7 +283,7 @@ int run_live_create(struct run_live *ret, const struct run_live_new *what, char 
                                     .spelled = real != NULL ? real : (char *)what->spelled,
                                     .credential = (char *)what->credential,
                                     .password_source = (char *)cau_password_later_source(),
-                                    .clusterless = what->clusterless,
+                                    .kind = what->kind,
                                     .run = what->plan->run,
                                     .orchestrator = what->plan->orchestrator};
     struct cau_rundir dir;

@@ -43,7 +43,7 @@ struct run_live_new {
     const struct run_setting *settings; /* the options in argv; their texts point into it */
     size_t setting_count;
     const char *listed; /* where the runs of this host are looked for: a link there; or NULL */
-    bool clusterless;
+    enum cluster_kind kind;
 };
 
 /* Names of files that others here read. */

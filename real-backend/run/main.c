@@ -76,6 +76,13 @@ static const struct run_command commands[] = {
      "anything, copies it to all nodes, or removes it from them. Built in: apt, dnf, zypper, "
      "release-upgrade, hotfix and exec.",
      PER_NODE},
+    {"remove", RUN_REMOVE, 0, run_cmd_remove, "remove CLUSTER [OPTION]...",
+     "Removes Caucus from a cluster: its entries in the configuration, the self-updating role, and "
+     "its files on the nodes. Lists them and asks first. Refuses while a run is unfinished, or has "
+     "left a node out of service or a replica banned. If it was interrupted or a node was down, "
+     "repeat it.",
+     "0 success; 1 the entries could not be removed; 2 files are left on some nodes; 4 refused; 75 "
+     "somebody holds the lock; " ERRORS},
 };
 
 /* For our own programs. It takes the options of `caucus run`. */

@@ -29,7 +29,7 @@ char *run_manifest_text(const struct run_manifest *manifest)
     if (manifest->password_source != NULL) {
         json_put_string(&json, "sudo_password_from", manifest->password_source);
     }
-    json_put_string(&json, "backend", manifest->clusterless ? "local" : "pacemaker");
+    json_put_string(&json, "backend", kind_words[manifest->kind].backend);
     json_put_string(&json, "run", cau_word_guid(manifest->run, guid));
     json_put_string(&json, "orchestrator", cau_word_guid(manifest->orchestrator, guid));
     if (manifest->ended) {
@@ -58,7 +58,7 @@ static bool take(struct run_manifest *ret, const cJSON *json)
     ret->spelled = xstrdup(spelled);
     ret->credential = credential != NULL ? xstrdup(credential) : NULL;
     ret->password_source = source != NULL ? xstrdup(source) : NULL;
-    ret->clusterless = strcmp(backend, "local") == 0;
+    ret->kind = kind_of_backend(backend);
     ret->ended = json_get(json, "exit") != NULL;
     ret->exit_code = (int)json_get_int(json, "exit", 0);
     return true;

@@ -4,6 +4,7 @@
 #define RUN_MANIFEST_H
 
 #include "core/plan.h"
+#include "real-backend/protocol/kind.h"
 
 struct run_manifest {
     char *cluster;         /* its name */
@@ -11,7 +12,8 @@ struct run_manifest {
     char *credential;      /* USER[:KEYFILE] as it was given, or NULL */
     char *password_source; /* see cau_password_later_source; or NULL */
     struct cau_guid run, orchestrator;
-    bool clusterless, ended;
+    enum cluster_kind kind;
+    bool ended;
     int exit_code; /* when ended */
 };
 

@@ -2,6 +2,7 @@
 #include "real-backend/run/nodes.h"
 
 #include "real-backend/coordinator/ask_each.h"
+#include "real-backend/coordinator/capabilities.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/run/command.h"
 
@@ -47,7 +48,7 @@ struct asking {
     const struct snapshot *snapshot;
     struct snapshot_node *node;
     struct run_told *told;
-    struct wire_request requests[4];
+    struct wire_request requests[5];
     const struct real_asked *asked;
     cau_msec since;
 };
@@ -92,12 +93,13 @@ static void ignore_reply(void *ctx, const struct wire_said *reply)
     (void)reply;
 }
 
-/* `extra` (or NULL) is a further request, whose notes are collected. With `ping_absent`, the nodes
+/* The notes of the `extra` requests, two at most, are collected. With `ping_absent`, the nodes
  * that are no members are only asked whether they are up. */
 static struct run_told *ask_nodes(const struct real_cluster *cluster, struct snapshot *snapshot,
                                   const struct cau_options *drains,
-                                  const struct wire_request *extra, const struct wire_request *own,
-                                  bool ping_absent, cau_msec patience_ms)
+                                  const struct wire_request *extra, uint32_t extra_count,
+                                  const struct wire_request *own, bool ping_absent,
+                                  cau_msec patience_ms)
 {
     uint32_t count = 0;
     struct run_told *told = xcalloc(snapshot->node_count + 1, sizeof *told);
@@ -115,10 +117,11 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
             .asked = &asked[count],
             .since = run_now(),
             .requests = {{.verb = WIRE_LOOK}, {.verb = WIRE_WHAT_IF, .node = node->name}}};
-        bool what_if = drains != NULL && !cluster->clusterless && run_takes_part(node, drains);
+        bool what_if =
+            drains != NULL && real_kinds[cluster->kind].has_cib && run_takes_part(node, drains);
         uint32_t requests = what_if ? 2 : 1;
-        if (extra != NULL) {
-            asking[i].requests[requests] = *extra;
+        for (uint32_t k = 0; k < extra_count; k++) {
+            asking[i].requests[requests] = extra[k];
             asking[i].requests[requests++].node = node->name;
         }
         if (own != NULL && own[i].node != NULL) {
@@ -143,6 +146,15 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
             cau_replace(&result->failure, xstrdup(asked[i].why));
         }
         result->answered = result->failure == NULL;
+        one->node->facts.member = asked[i].answered || !one->node->presence_unknown;
+    }
+    if (drains != NULL && real_kinds[snapshot->kind].predict != NULL) {
+        RUN_GUARD guard;
+        run_guard_init(&guard, snapshot, told, drains);
+        for (uint32_t i = 0; i < snapshot->node_count; i++) {
+            real_kinds[snapshot->kind].predict(&told[i].drained, &guard.guard, &snapshot->nodes[i],
+                                               false);
+        }
     }
     return told;
 }
@@ -152,11 +164,11 @@ struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapsh
                                const struct wire_request *own, cau_msec patience_ms)
 {
     if (probes == NULL) {
-        return ask_nodes(cluster, snapshot, drains, NULL, own, false, patience_ms);
+        return ask_nodes(cluster, snapshot, drains, NULL, 0, own, false, patience_ms);
     }
     const struct wire_request check = {
         .verb = WIRE_CHECK, .arguments = probes->list, .argument_count = probes->count};
-    return ask_nodes(cluster, snapshot, drains, &check, own, false, patience_ms);
+    return ask_nodes(cluster, snapshot, drains, &check, 1, own, false, patience_ms);
 }
 
 struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snapshot *snapshot,
@@ -167,8 +179,20 @@ struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snap
         others[i] = (struct wire_request){
             .verb = WIRE_FETCH, .node = snapshot->nodes[i].name, .name = other_file};
     }
-    const struct wire_request fetch = {.verb = WIRE_FETCH, .name = file};
-    return ask_nodes(cluster, snapshot, NULL, &fetch, others, true, patience_ms);
+    const struct wire_pair links = {"links", ""};
+    const struct wire_request extra[] = {
+        {.verb = WIRE_FETCH, .name = file},
+        {.verb = WIRE_CHECK, .arguments = &links, .argument_count = 1}};
+    return ask_nodes(cluster, snapshot, NULL, extra, ARRAY_SIZE(extra), others, true, patience_ms);
+}
+
+char *run_nodes_describe_links(const struct run_told *told, const struct snapshot *snapshot)
+{
+    CAU_AT_END(readings_clear) struct readings results = {0};
+    for (uint32_t i = 0; i < told->notes.count; i++) {
+        capabilities_parse_result(&results, told->notes.list[i].name, told->notes.list[i].value);
+    }
+    return links_describe_down(snapshot, &results);
 }
 
 bool run_takes_part(const struct snapshot_node *node, const struct cau_options *options)

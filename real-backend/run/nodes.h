@@ -49,6 +49,10 @@ struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapsh
 struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snapshot *snapshot,
                                  const char *file, const char *other_file, cau_msec patience_ms);
 
+/* Describes the node's Corosync links that are down, malloc'd; or NULL. They are known after
+ * run_nodes_fetch, and after the probe "links". */
+char *run_nodes_describe_links(const struct run_told *told, const struct snapshot *snapshot);
+
 /* Is it neither excluded by these options nor left out of all runs? */
 bool run_takes_part(const struct snapshot_node *node, const struct cau_options *options);
 

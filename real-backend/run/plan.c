@@ -6,6 +6,7 @@
 #include "real-backend/capture/scenario.h"
 #include "real-backend/coordinator/session_sudo.h"
 #include "real-backend/run/account/past.h"
+#include "real-backend/run/account/question.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
@@ -73,11 +74,16 @@ static bool asks(const struct run *run)
     return !options->force && !options->what_if && !declined;
 }
 
+static bool begins_update(const struct run *run)
+{
+    return will_update(run->request) && !run->continues && !run->plan.policy.rollback;
+}
+
 static int ask(struct run *run)
 {
     char line[64] = "";
     uint32_t excluded = 0;
-    if (!asks(run)) {
+    if (!asks(run) || (begins_update(run) && !question_is_needed(run))) {
         return 0;
     }
     for (uint32_t i = 0; i < run->plan.node_count; i++) {
@@ -88,10 +94,11 @@ static int ask(struct run *run)
     } else if (run->continues) {
         fprintf(stderr, "Continue that run of cluster %s? [y/N] ", run->names.cluster);
     } else {
-        if (run->selection != NULL && !run->request->json) { /* dependencies may widen it */
+        if (begins_update(run)) {
+            question_print(run);
+        } else if (run->selection != NULL && !run->request->json) { /* dependencies may widen it */
             run_preview(run);
         }
-        fputs(wire_text(run->forecast_text), stderr);
         fprintf(stderr, "%s %u node%s of cluster %s, restarting them if needed? [y/N] ",
                 run->plan.policy.rollback ? "Roll back" : "Update", run->plan.node_count - excluded,
                 run->plan.node_count - excluded == 1 ? "" : "s", run->names.cluster);
@@ -338,9 +345,9 @@ static bool wants_forecast(const struct run *run)
     const struct run_request *request = run->request;
     bool read = !request->json && !run->continues &&
                 (asks(run) || request->options.what_if || request->as_role != NULL);
-    return !request->no_forecast && !request->clusterless && request->command->which == RUN_RUN &&
-           run->plan.mode != CAU_MODE_RECOVER && !run->plan.policy.rollback &&
-           (read || cau_options_need_estimate(&request->options));
+    return !request->no_forecast && real_kinds[run->cluster.kind].is_cluster &&
+           request->command->which == RUN_RUN && run->plan.mode != CAU_MODE_RECOVER &&
+           !run->plan.policy.rollback && (read || cau_options_need_estimate(&request->options));
 }
 
 /* Options are not stored in the cluster, so a successor that omits one would drop its protection.
@@ -367,13 +374,13 @@ static int plan_from(struct run *run, const struct real_answer *answer, const st
     }
     run_nodes_mark_roles(run->scenario, &answer->snapshot, told);
     ask_able(run, answer);
-    if (will_update(run->request)) {
-        run_keep_apart(run, answer);
-    }
     code = run_phases(run, (run_phase *[]){make_plan, check_kinds, NULL});
     code = code != 0 ? code : run_approve(run, &answer->snapshot);
     if (code != 0) {
         return code;
+    }
+    if (will_update(run->request)) {
+        run_keep_apart(run, answer);
     }
     warn_options(run);
     warn_of_other_options(run, &answer->snapshot);
@@ -383,6 +390,9 @@ static int plan_from(struct run *run, const struct real_answer *answer, const st
     }
     if (run->forecast == NULL && wants_forecast(run)) {
         run_forecast(run, answer);
+    }
+    if (begins_update(run) && asks(run)) {
+        question_prepare(run, answer);
     }
     if (run->after != NULL) {
         auto_rollback_limit(run);
@@ -413,6 +423,11 @@ int run_plan(struct run *run)
                            (takes_over(run, &answer.snapshot) || request->when_expired);
         code = preflight_check(run, &answer, in_progress, &told);
         run_read_past(run, &answer, told);
+    } else if (request->options.force_recovery) { /* its advice must keep a plan */
+        JSON_OWNED *options = past_fetch_options(request, &run->cluster, &answer, NULL);
+        if (json_get(options, "Plan") != NULL) {
+            run_read_past(run, &answer, NULL);
+        }
     } else if (request->command->which == RUN_SCAN) {
         told = run_nodes_ask(&run->cluster, &answer.snapshot, NULL, NULL, NULL, RUN_ASK_MS);
     }
@@ -460,7 +475,7 @@ static int make_directory(struct run *run)
         .argv = run->request->argv,
         .settings = run->request->settings,
         .setting_count = run->request->setting_count,
-        .clusterless = run->request->clusterless,
+        .kind = run->cluster.kind,
         .listed = usual,
     };
     if (what.path == NULL) {

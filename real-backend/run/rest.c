@@ -66,13 +66,16 @@ char *run_rest_sentence(const struct run *run, const struct cau_status_run *stat
         return xstrdup(cau_sentence_reason(CAU_WHY_HAND_OVER));
     }
     cau_calendar_say(options->windows, options->window_count, status->rests_until, until);
-    if (status->rests_for == CAU_WHY_GATE_CLOSED || status->rests_for == CAU_WHY_NOT_NOW) {
-        return xasprintf("%s still reports \"not now\"; %u of %u nodes are done, and the run waits "
+    const char *obstacle =
+        status->rests_for == CAU_WHY_GATE_CLOSED ? "a health check (gate) still reports \"not now\""
+        : status->rests_for == CAU_WHY_NOT_NOW   ? "the pre-update script still reports \"not now\""
+        : status->rests_for == CAU_WHY_INHIBITED ? "a program still inhibits a node's restart"
+                                                 : NULL;
+    if (obstacle != NULL) {
+        return xasprintf("%s; %u of %u nodes are done, and the run waits "
                          "for the window that opens on %s (wait %u of %u)",
-                         status->rests_for == CAU_WHY_NOT_NOW ? "the pre-update script"
-                                                              : "a health check (gate)",
-                         status->nodes_done, run->plan.node_count, until, status->windows_lost,
-                         options->policy.not_now_windows);
+                         obstacle, status->nodes_done, run->plan.node_count, until,
+                         status->windows_lost, options->policy.not_now_windows);
     }
     return !status->touched ? xasprintf("the next window opens on %s", until)
                             : xasprintf("%u of %u nodes are done; the run waits for the next "

@@ -115,7 +115,7 @@ static int open_directory(struct run *run)
     }
     run_say(request,
             "--resume: there is no interrupted run%s%s on this host; to continue a run of "
-            "another host, use --take-over",
+            "another host, use --take-over; " RUN_AFTER_STOP,
             request->cluster != NULL ? " of " : "", wire_text(request->cluster));
     return CAU_EXIT_INPUT;
 }
@@ -159,7 +159,7 @@ static int refuse(const struct run *run, char *why)
             "%s: cannot be resumed: %s; `caucus run %s%s --take-over` continues this run from the "
             "progress stored in the cluster",
             run->live.path, why, cluster_of(run),
-            run->live.manifest.clusterless ? " --backend local" : "");
+            run->live.manifest.kind == KIND_MACHINE ? " --backend local" : "");
     free(why);
     return CAU_EXIT_INPUT;
 }
@@ -226,7 +226,7 @@ static int open_cluster(struct run *run)
     }
     int code = real_cluster_init(&run->cluster, cluster_of(run),
                                  given != NULL ? given : manifest->credential,
-                                 manifest->clusterless, &why);
+                                 kind_words[manifest->kind].backend, &why);
     return code == 0 ? 0 : run_say_why(run->request, why, code);
 }
 
@@ -247,6 +247,7 @@ static int check_holder(struct run *run, uint64_t *ret_epoch)
         return session_sudo_refuser() != NULL ? CAU_EXIT_INPUT : 0;
     }
     run->cluster.large_look_ms = trim_look_ms(&answer.look);
+    real_cluster_learn_addresses(&run->cluster, &answer.snapshot);
     if (!is_current(&answer.snapshot)) {
         return 0;
     }

@@ -1,5 +1,6 @@
 /* `caucus scan`: every node is asked at once, its plug-ins one after the other. No lock is taken
  * and no key shown: a node's helper lets anybody look. */
+#include "core/driver/advisories.h"
 #include "core/driver/exit.h"
 #include "core/driver/report/report.h"
 #include "core/util/plain.h"
@@ -205,8 +206,31 @@ static const char *title_of(const struct wire_update *update)
     return streq(title, update->id) || streq(title, package) ? "" : title;
 }
 
+/* The advisories depend on the version that the node has. */
+static void append_security(struct cau_text *text, const struct wire_update *update)
+{
+    STRV advisories = {0}, cves = {0};
+    cau_advisories_split(update->advisories, &advisories, &cves);
+    if (update->security || advisories.count + cves.count > 0) {
+        CAU_OWNED char *mark = cau_advisories_describe(&advisories, &cves);
+        cau_text_printf(text, " (%s)", mark);
+    }
+}
+
+static bool has_unmarked_offer(const struct scan *scan, const struct place *place)
+{
+    for (uint32_t i = 0; i < place->offer_count; i++) {
+        const struct wire_update *update =
+            real_texts_get_for_node(scan->run->texts, place->node, place->offers[i].id);
+        if (!update->security && *wire_text(update->advisories) == '\0' && *update->name != '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The short columns come first, so that a long id moves nothing but its own title. */
-static void print_offer(const struct scan *scan, const struct offer *offer)
+static void print_offer(const struct scan *scan, uint32_t node, const struct offer *offer)
 {
     const struct wire_update *update = real_texts_get(scan->run->texts, offer->id);
     const char *title = title_of(update);
@@ -219,11 +243,13 @@ static void print_offer(const struct scan *scan, const struct offer *offer)
     cau_text_printf(&text, "%s%s%s%s", wire_text(update->id),
                     update->feature_set ? " (changes the cluster's software)" : "",
                     *title != '\0' ? " - " : "", title);
+    append_security(&text, real_texts_get_for_node(scan->run->texts, node, offer->id));
     puts(cau_plain_line(text.data));
 }
 
 static void print_text(const struct scan *scan)
 {
+    bool any_unmarked = false;
     for (uint32_t i = 0; i < scan->run->plan.node_count; i++) {
         const struct place *place = &scan->places[i];
         const char *name = scan->run->names.nodes[i];
@@ -243,8 +269,12 @@ static void print_text(const struct scan *scan)
                    owes ? ", and has to restart because of an earlier update" : "");
         }
         for (uint32_t j = 0; j < place->offer_count; j++) {
-            print_offer(scan, &place->offers[j]);
+            print_offer(scan, i, &place->offers[j]);
         }
+        any_unmarked |= has_unmarked_offer(scan, place);
+    }
+    if (any_unmarked) {
+        puts(CAU_SECURITY_UNKNOWN);
     }
 }
 

@@ -1,9 +1,12 @@
 /* `caucus status`: what the cluster itself knows about a run, from any machine. */
 #include "core/cli/hooks.h"
+#include "core/cli/last_screen.h"
 #include "core/cli/wrap.h"
 #include "core/driver/exit.h"
+#include "core/driver/report/groups.h"
 #include "core/driver/times.h"
 #include "core/driver/words.h"
+#include "core/util/plain.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/account/account.h"
 #include "real-backend/run/fleet/fleet.h"
@@ -17,7 +20,8 @@
 #include <inttypes.h>
 #include <sys/param.h>
 
-#define NODES_MS 15000 /* for the nodes' own answers; what does not come is left out */
+#define NODES_MS     15000 /* for the nodes' own answers; what does not come is left out */
+#define NODES_LISTED 8u
 
 static const char *const standby_words[] = {
     [CAU_STANDBY_NO] = "",
@@ -132,6 +136,7 @@ struct shown {
     const char *storage;     /* what is wrong with it, or "" */
     const char *old_kernel;  /* which one it runs, or "" */
     const struct mark *mark; /* or NULL */
+    const struct run_told *reply;
 };
 
 /* All that is known: of the cluster, of who has the lock, of each node. */
@@ -143,6 +148,7 @@ struct known {
     const struct cau_items *items;
     const cJSON *last_result; /* see run_last_result */
     const cJSON *past;
+    const cJSON *continues;          /* see continues_find */
     const struct run_told *versions; /* NULL without --versions */
 };
 
@@ -156,7 +162,8 @@ static struct shown shown_of(const struct known *known, uint32_t index)
                           known->holder,
                           wire_text(known->told[index].storage),
                           wire_text(known->told[index].old_kernel),
-                          marks_find(known->marks, node->name)};
+                          marks_find(known->marks, node->name),
+                          &known->told[index]};
 }
 
 /* The node's own attribute goes with the node; what stands beside the lock stays. */
@@ -196,12 +203,20 @@ static void say_gone(const struct shown *shown, struct cau_text *text)
     bool restarts = turn->state == CAU_NODE_RESTARTING;
     cau_msec since = restarts || turn->gone == 0 ? turn->since : turn->gone;
     cau_msec gone = run_now() - since, left = shown->holder->patience - gone;
-    cau_text_printf(text, restarts ? "restarting for %s" : "went down during its update, %s ago",
+    bool is_up =
+        shown->reply->is_up_outside && shown->node->facts.clean && (!restarts || left <= 0);
+    cau_text_printf(text,
+                    is_up      ? "up, but not in the cluster for %s"
+                    : restarts ? "restarting for %s"
+                               : "went down during its update, %s ago",
                     run_ago(gone, age));
     if (left > 0) {
         cau_text_printf(text, ", waiting another %s", run_ago(left, rest));
     }
-    if (!restarts || left <= 0) {
+    if (is_up) {
+        cau_text_printf(text, "; see `systemctl status %s` there",
+                        real_kinds[shown->snapshot->kind].units);
+    } else if (!restarts || left <= 0) {
         cau_text_say(text, "; check its console");
     }
 }
@@ -237,6 +252,7 @@ static char *format_remarks(const struct shown *shown)
     } else if (waits && facts->member && run_lock_is_run(&shown->snapshot->lock)) {
         say_held_up(shown, &why);
     }
+    CAU_OWNED char *links = run_nodes_describe_links(shown->reply, shown->snapshot);
     const char *const all[] = {
         shown->mark != NULL ? "marked" : "",
         standby_words[facts->standby],
@@ -247,6 +263,8 @@ static char *format_remarks(const struct shown *shown)
                                                      : "",
         shown->old_kernel,
         shown->storage,
+        wire_text(links),
+        shown->node->lacks_vote && facts->member ? "its etcd does not answer" : "",
         why.data,
     };
     CAU_TEXT(remarks);
@@ -319,16 +337,76 @@ static void print_last_run(const cJSON *result)
     }
 }
 
-static void print_text(const struct known *known)
+static void print_heading(const struct known *known)
 {
     const struct real_answer *answer = known->answer;
     const struct snapshot *snapshot = &answer->snapshot;
+    CAU_OWNED char *busy = xasprintf(", where %s is busy", real_kinds[snapshot->kind].manager);
     printf("Cluster   %s%s%s%s\n", capture_name(answer),
            snapshot->observer.quorate ? "" : ", without quorum",
-           snapshot->maintenance ? ", in maintenance mode" : "",
-           snapshot->idle ? "" : ", where Pacemaker is busy");
+           snapshot->maintenance ? ", in maintenance mode" : "", snapshot->idle ? "" : busy);
     print_lock(snapshot, known->holder);
+    continues_print(known->continues);
     print_last_run(known->last_result);
+}
+
+/* Was the last update stopped, with no update under suspicion? */
+static bool is_after_stop(const struct known *known)
+{
+    STRV unfinished = {0};
+    run_list_unfinished(&unfinished, known->last_result, known->past);
+    bool is_plain = unfinished.count > 0 && !known->marks->unreadable &&
+                    !known->answer->snapshot.constraints_left;
+    for (uint32_t i = 0; i < known->marks->count; i++) {
+        is_plain &= mark_is_only_unchecked(&known->marks->list[i]);
+    }
+    return is_plain;
+}
+
+static void print_pending(const char *what, const struct strv *nodes)
+{
+    if (nodes->count > 0) {
+        CAU_OWNED char *list = cau_join_names(nodes, NODES_LISTED);
+        printf("Pending   %s: %s\n", what, cau_plain_line(list));
+    }
+}
+
+/* Prints what has stopped, what is owed, and how to continue, whatever the number of nodes. */
+static void print_after_stop(const struct known *known)
+{
+    const struct cau_items *items = known->items;
+    STRV unfinished = {0}, marked = {0}, restarts = {0};
+    print_heading(known);
+    cau_account_print(stdout, items, "Cause");
+    for (const struct cau_item *item = items->list; item < items->list + items->count; item++) {
+        if (item->id == CAU_ITEM_RESTART_NEEDED) {
+            strv_add_all(&restarts, &item->nodes);
+        } else if (item->id == CAU_ITEM_MARKED) {
+            strv_add_all(&marked, &item->nodes);
+        } else if (streq(cau_item_rows[item->id].label, "Now")) {
+            CAU_OWNED char *line = cau_item_format(items, item, CAU_FORM_LONG);
+            printf("Now       %s\n", line);
+        }
+    }
+    for (uint32_t i = 0; i < known->answer->snapshot.node_count; i++) {
+        const struct snapshot *snapshot = &known->answer->snapshot;
+        CAU_OWNED char *links = run_nodes_describe_links(&known->told[i], snapshot);
+        if (links != NULL) {
+            printf("Now       %s: %s\n", snapshot->nodes[i].name, links);
+        }
+    }
+    run_list_unfinished(&unfinished, known->last_result, known->past);
+    print_pending("the rest of the update", &unfinished);
+    print_pending("a restart", &restarts);
+    print_pending("a check of what was installed", &marked);
+    cau_account_print(stdout, items, "Next");
+    puts("Details   add --details");
+}
+
+static void print_text(const struct known *known)
+{
+    const struct snapshot *snapshot = &known->answer->snapshot;
+    print_heading(known);
     cau_account_print(stdout, known->items, CAU_ACCOUNT_LABELS);
     if (snapshot->request.id != 0) {
         printf("Request   %s, not yet accepted\n",
@@ -339,7 +417,6 @@ static void print_text(const struct known *known)
     }
     marks_show(stdout, known->marks);
     cau_account_print(stdout, known->items, "Updated|Pending");
-    run_print_holds(stdout, snapshot);
     CAU_TEXT(left_out);
     run_left_out_status(&left_out, snapshot, known->told, false);
     fputs(left_out.data, stdout);
@@ -373,6 +450,10 @@ static void put_node(struct json_writer *json, const struct shown *shown, const 
     json_put_bool(json, "UpdatingSuspended", node->updating_suspended);
     json_put_bool(json, "RestartNeeded", facts->restart_needed);
     json_put_bool(json, "OldKernel", facts->old_kernel);
+    CAU_OWNED char *links = run_nodes_describe_links(shown->reply, shown->snapshot);
+    if (links != NULL) {
+        json_put_string(json, "LinksDown", links);
+    }
     patched_put(json, past_node(past, node->name));
     if (versions != NULL && facts->kind == CAU_KIND_MEMBER) {
         fleet_put_versions(json, versions);
@@ -432,6 +513,7 @@ static void print_json(const struct known *known)
     put_owed(&json, "ResumesOwed", cau_items_find(known->items, CAU_ITEM_RESUME_OWED));
     run_left_out_status(&text, snapshot, known->told, true);
     json_put_bool(&json, "Resting", run_rests(snapshot, NULL));
+    json_put_string(&json, "ContinuesAt", json_get_string(known->continues, "At", NULL));
     json_put_bool(&json, "Quorate", snapshot->observer.quorate);
     json_put_bool(&json, "Idle", snapshot->idle);
     json_put_string(&json, "Request",
@@ -485,11 +567,20 @@ int run_cmd_status(struct run_request *request)
             struct run_told *versions =
                 request->versions ? fleet_ask_versions(&cluster, &answer.snapshot, told, past)
                                   : NULL;
-            (request->json ? print_json : print_text)(
-                &(struct known){&answer, &holder, told, &marks, &items, last, past, versions});
+            JSON_OWNED *continues = continues_find(&answer.snapshot, told);
+            const struct known known = {&answer, &holder, told,      &marks,  &items,
+                                        last,    past,    continues, versions};
+            if (request->json) {
+                print_json(&known);
+            } else if (cau_last_screen_is_available() && !request->details &&
+                       is_after_stop(&known)) {
+                print_after_stop(&known);
+            } else {
+                print_text(&known);
+            }
             run_nodes_done(versions, &answer.snapshot);
         }
-        code = notice_write_failing(request, options, capture_name(&answer), past);
+        code = notice_write_failing(request, options, &answer, past);
         run_nodes_done(told, &answer.snapshot);
     }
     return waited != 0 ? waited : code;

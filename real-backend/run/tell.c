@@ -5,6 +5,7 @@
  * first; the next turn, or the next second, shows it again below. */
 #include "core/cli/terminal.h"
 #include "core/cli/wrap.h"
+#include "core/services/agents.h"
 #include "real-backend/coordinator/services/copies.h"
 #include "real-backend/run/check/duplicates.h"
 #include "real-backend/run/drive.h"
@@ -109,26 +110,17 @@ char *run_tell_holder(void *ctx)
     return run_holder_write(&holder);
 }
 
-void run_print_holds(FILE *file, const struct snapshot *snapshot)
-{
-    for (uint32_t i = 0; snapshot->lock.phase == CAU_LOCK_FREE && i < snapshot->holds.count; i++) {
-        CAU_OWNED char *message =
-            hold_describe(&snapshot->holds.list[i], &snapshot->services, run_now());
-        fprintf(file, "Leftover  %s\n", message);
-    }
-}
-
-/* Prints how to return a node to service. Only a run can guard an outdated copy meanwhile, since
- * the primary may fail at any time [SPEC 9.24]. */
+/* Prints how to return a node to service, unless that would let an outdated copy be promoted
+ * [SPEC 9.24]. */
 static void print_standby(const struct guard *guard, uint32_t index)
 {
     const struct snapshot_node *node = &guard->snapshot->nodes[index];
     CAU_TEXT(outdated);
     for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
         const struct cau_copy_record *copy = guard_copy(guard, index, i);
-        bool is_awaited = copy->awaits_primary && guard->rows[i].waits_for_copies;
-        if (copy->state == CAU_COPY_OUTDATED && !is_awaited &&
-            (copy->ban == CAU_BAN_NONE || guard_ban_differs(guard, index, i))) {
+        bool is_banned = cau_ban_is_in_force(copy->ban) && !copy->ban_is_due &&
+                         !(guard->rows[i].protection & CAU_PROTECT_BUNDLE);
+        if (copy->state == CAU_COPY_OUTDATED && !is_banned) {
             cau_text_item(&outdated, ", ", "%s", guard->snapshot->services.list[i].name);
         }
     }
@@ -139,6 +131,10 @@ static void print_standby(const struct guard *guard, uint32_t index)
                 "its copy of %s is outdated, and could be promoted if you end the standby by hand; "
                 "the next run returns the node safely\n",
                 outdated.data);
+        return;
+    }
+    if (guard->snapshot->kind == KIND_PATRONI) {
+        fputs("the next run returns it\n", stderr);
         return;
     }
     fputs("once its packages are intact, run both:\n", stderr);
@@ -161,14 +157,13 @@ void run_tell_leftovers(const struct run *run)
     const struct guard_rules rules = {.copies = &copies};
     CAU_AT_END(guard_clear) struct guard guard;
     guard_init(&guard, &rules, &answer.snapshot);
-    copy_tracker_update(&copies, &guard, run_now());
+    copy_tracker_judge(&copies, &guard, run_now());
     for (uint32_t i = 0; i < answer.snapshot.node_count; i++) {
         const struct snapshot_node *node = &answer.snapshot.nodes[i];
         if (node->facts.standby == CAU_STANDBY_OURS) {
             print_standby(&guard, i);
         }
     }
-    run_print_holds(stderr, &answer.snapshot);
     if (answer.snapshot.constraints_left) {
         fputs("Leftover  location constraints whose names begin with caucus-back-\n", stderr);
     }

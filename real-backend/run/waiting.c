@@ -147,7 +147,7 @@ int run_waiting_cancel(const struct run_request *request, const struct real_clus
     const struct role_place place = {request, cluster, answer->contact};
     const char *cib = wire_text(answer->look.cluster.cib);
     int code = CAU_EXIT_CANCELED;
-    if (cluster->clusterless || strstr(cib, WAITING_PREFIX) != NULL) {
+    if (!real_kinds[cluster->kind].has_cib || strstr(cib, WAITING_PREFIX) != NULL) {
         code = ask_entry(&place, WAITING_REMOVE, "");
     }
     *ret_any = code == 0;

@@ -39,7 +39,7 @@ static const struct subcommand {
 static int help(FILE *file, int code)
 {
     fputs("usage: caucus testbed COMMAND [ARGUMENT]...\n\n"
-          "Runs a cluster of real Pacemaker and Corosync nodes on this machine.\n",
+          "Runs a cluster of real Pacemaker or Patroni nodes on this machine.\n",
           file);
     cau_print_examples(file, "testbed");
     fputs("\nCommands:\n", file);

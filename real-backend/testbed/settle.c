@@ -4,6 +4,7 @@
 #include "core/util/file.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/room/node.h"
 #include "real-backend/testbed/room/room.h"
@@ -96,6 +97,22 @@ static bool idle(const char *state, const char *node)
            count(cib, "op-status=\"-1\"") == 0;
 }
 
+static const char *missing_for_patroni(const char *state, const cJSON *nodes, const char **ret_node)
+{
+    const char *const argv[] = {"timeout", "20", "tb-patroni", "ready", NULL};
+    JSON_FOR_EACH (n, nodes) {
+        if (!streq(tb_text(n, "power"), "on")) {
+            continue;
+        }
+        *ret_node = tb_text(n, "name");
+        CAU_OWNED char *output = tb_node_output(state, *ret_node, argv);
+        if (output == NULL) {
+            return "has no healthy etcd, or is neither the primary nor a streaming replica";
+        }
+    }
+    return NULL;
+}
+
 /* Why not yet, or NULL when it is ready. */
 static const char *missing(const char *state, const cJSON *status, unsigned nodes_wanted,
                            const char **ret_node)
@@ -118,6 +135,9 @@ static const char *missing(const char *state, const cJSON *status, unsigned node
     if (powered < nodes_wanted) {
         *ret_node = "the testbed";
         return "has nodes that are powered off; see the file log in its state directory";
+    }
+    if (json_get_bool(status, "patroni")) {
+        return missing_for_patroni(state, nodes, ret_node);
     }
     JSON_FOR_EACH (n, nodes) {
         if (strcmp(tb_text(n, "power"), "on") == 0) {
@@ -152,6 +172,6 @@ int tb_settle(const char *state, unsigned nodes, int64_t patience_ms, char **ret
                 xasprintf("after %lld s %s %s", (long long)patience_ms / 1000, node, what);
             return CAU_EXIT_FAILED;
         }
-        usleep(200000);
+        usleep(json_get_bool(json, "patroni") ? 900000 : 200000); /* its check costs more */
     }
 }

@@ -1,4 +1,5 @@
-/* A cluster of real Pacemaker and Corosync nodes on this machine, made from a scenario.
+/* A cluster of real nodes on this machine, made from a scenario. They run Pacemaker and Corosync,
+ * or Patroni and etcd.
  *
  *     caucus testbed up SCENARIO ──► supervisor (pid 1 of namespaces of its own: the machine room)
  *                                      disks: one base, one golden layer, one writable layer a node
@@ -24,6 +25,17 @@ enum tb_packages { TB_APT, TB_DNF, TB_ZYPPER, TB_MANAGERS };
 #define TB_PACKAGES_VARIABLE "CAUCUS_TESTBED_PACKAGES"
 #define TB_PACKAGES_HELP     "the nodes' package manager: apt, dnf or zypper [apt]"
 
+/* A Patroni cluster instead of Pacemaker; texts/node-patroni configures it. */
+struct tb_patroni {
+    bool enabled;
+    const char *synchronous; /* NULL, "on" or "strict" */
+    uint32_t etcd_hosts;     /* so many nodes, the last ones of the scenario, run only etcd */
+    bool bad_update;         /* TB_BAD_UPDATE keeps Patroni from starting */
+};
+#define TB_BAD_UPDATE       "tb-app"
+/* With fewer hosts that run only etcd, the Patroni nodes are members of etcd too. */
+#define TB_ETCD_HOSTS_ALONE 3u
+
 /* What a scenario does not say about its nodes. */
 struct tb_setup {
     uint32_t first_id; /* Corosync's node ids count from here */
@@ -31,6 +43,7 @@ struct tb_setup {
     bool pacemaker_2_0; /* which has an older schema, and other names for promoted roles */
     enum tb_packages packages;
     bool untidy; /* with the leftovers of texts/node-untidy */
+    struct tb_patroni patroni;
 };
 
 /* ---- made from the scenario (golden.c, repo.c) ---- */

@@ -1,4 +1,4 @@
-/* The files of a node that stand for its hardware and for systemd; embedded by embed.cmake. */
+/* The files of a node that stand for its hardware and for systemd. */
 #ifndef TESTBED_TEXTS_H
 #define TESTBED_TEXTS_H
 

@@ -62,6 +62,17 @@ static const struct cau_flag flags[] = {
     {"--untidy", NULL,
      "add what years of use leave behind, such as failed units and old constraints", CAU_FLAG_TRUTH,
      CAU_FLAG_AT(wish, setup.untidy)},
+    {"--patroni", NULL,
+     "run PostgreSQL under Patroni and etcd on the N nodes, instead of Pacemaker", CAU_FLAG_TRUTH,
+     CAU_FLAG_AT(wish, setup.patroni.enabled)},
+    {"--synchronous", "on|strict", "with --patroni: replicate in this synchronous mode",
+     CAU_FLAG_WORD, CAU_FLAG_AT(wish, setup.patroni.synchronous)},
+    {"--etcd-hosts", "N",
+     "with --patroni: add N nodes that run only etcd; with 3 or more, the other nodes run no etcd",
+     CAU_FLAG_NUMBER(wish, setup.patroni.etcd_hosts, 1, TB_NODES_MAX - 1)},
+    {"--bad-update", NULL,
+     "with --patroni: the update of " TB_BAD_UPDATE " keeps Patroni from starting", CAU_FLAG_TRUTH,
+     CAU_FLAG_AT(wish, setup.patroni.bad_update)},
     {"--owner", "PID", "remove the testbed when this process ends",
      CAU_FLAG_NUMBER(wish, owner, 1, INT_MAX)},
     {"--no-wait", NULL, "do not wait until the nodes have formed a cluster", CAU_FLAG_TRUTH,
@@ -73,7 +84,10 @@ static int read_scenario(const struct wish *wish, struct scenario **ret, char **
     if (wish->scenario != NULL) {
         *ret = scenario_read_file(wish->scenario, NULL, reterr_why);
     } else {
-        CAU_OWNED char *text = tb_quick_scenario(wish->nodes, wish->sites);
+        const struct tb_patroni *patroni = &wish->setup.patroni;
+        CAU_OWNED char *text =
+            patroni->enabled ? tb_patroni_scenario(wish->nodes, patroni->etcd_hosts, wish->sites)
+                             : tb_quick_scenario(wish->nodes, wish->sites);
         *ret = scenario_read(text, strlen(text), NULL, reterr_why);
     }
     if (*ret == NULL) {
@@ -159,12 +173,40 @@ static int add_leftovers(const char *state, const struct scenario *scenario, cha
     return tb_settle(state, online_nodes(scenario), SETTLE_MS, reterr_why);
 }
 
+/* Returns why the flags for Patroni do not fit the other ones, or NULL. */
+static const char *find_patroni_conflict(const struct wish *wish, const struct tb_suite *suite)
+{
+    const struct tb_setup *setup = &wish->setup;
+    const struct tb_patroni *patroni = &setup->patroni;
+    if (!patroni->enabled) {
+        return patroni->synchronous != NULL || patroni->etcd_hosts > 0 || patroni->bad_update
+                   ? "--synchronous, --etcd-hosts and --bad-update need --patroni"
+                   : NULL;
+    }
+    if (wish->scenario != NULL) {
+        return "--patroni needs --nodes N instead of a SCENARIO";
+    }
+    if (setup->bare || setup->untidy || setup->first_id != 1) {
+        return "--bare, --untidy and --first-id do not work with --patroni";
+    }
+    if (suite->patroni_packages == NULL || setup->packages != TB_APT) {
+        return "--patroni needs the suite bookworm or trixie, and apt";
+    }
+    return patroni->synchronous != NULL && wish->nodes < 2 ? "--synchronous needs at least 2 nodes"
+                                                           : NULL;
+}
+
 static int bring_up(const struct wish *wish, char **ret_state, char **reterr_why)
 {
     char program[PATH_MAX] = "";
     CAU_OWNED char *base = NULL;
     struct scenario *scenario = NULL;
     const struct tb_suite *suite = tb_suite_find(wish->suite, reterr_why);
+    const char *conflict = suite == NULL ? NULL : find_patroni_conflict(wish, suite);
+    if (conflict != NULL) {
+        *reterr_why = xstrdup(conflict);
+        return CAU_EXIT_USAGE;
+    }
     int code = suite == NULL ? CAU_EXIT_USAGE : read_scenario(wish, &scenario, reterr_why);
     if (code == 0 && readlink("/proc/self/exe", program, sizeof program - 1) < 0) {
         *reterr_why = xasprintf("/proc/self/exe: %s", strerror(errno));
@@ -175,7 +217,7 @@ static int bring_up(const struct wish *wish, char **ret_state, char **reterr_why
         code = CAU_EXIT_USAGE;
     }
     code = code != 0 ? code : tb_need_programs(geteuid() != 0, wish->setup.packages, reterr_why);
-    code = code != 0 ? code : tb_base(suite, wish->setup.packages, &base, say_step, reterr_why);
+    code = code != 0 ? code : tb_base(suite, &wish->setup, &base, say_step, reterr_why);
     if (code == 0 && (*ret_state = make_state(reterr_why)) == NULL) {
         code = CAU_EXIT_FAILED;
     }
@@ -183,7 +225,7 @@ static int bring_up(const struct wish *wish, char **ret_state, char **reterr_why
         const struct tb_start start = {.scenario = scenario,
                                        .setup = {wish->setup.first_id, wish->setup.bare,
                                                  suite->pacemaker_2_0, wish->setup.packages,
-                                                 wish->setup.untidy},
+                                                 wish->setup.untidy, wish->setup.patroni},
                                        .state = *ret_state,
                                        .base = base,
                                        .program = program,
@@ -230,7 +272,7 @@ int tb_cmd_up(int argc, char **argv)
     static const struct cau_command command = {
         .name = "testbed up",
         .usage = "testbed up [SCENARIO | --nodes N [--sites K]] [OPTION]...",
-        .about = "Starts real Pacemaker and Corosync nodes on this machine, waits until they have "
+        .about = "Starts real Pacemaker or Patroni nodes on this machine, waits until they have "
                  "formed a cluster, and prints the testbed's state directory.",
         CAU_FLAGS(flags),
         .run = up,

@@ -46,19 +46,20 @@ char *tb_images(char *cache, const char *of_root, char **reterr_why);
 
 /* The base image of a suite, made if it is not there yet; an exit code with a sentence. (base.c) */
 struct tb_suite;
-int tb_base(const struct tb_suite *suite, enum tb_packages packages, char **ret_path,
+int tb_base(const struct tb_suite *suite, const struct tb_setup *setup, char **ret_path,
             void (*step)(const char *what), char **reterr_why);
 
 /* The text of a scenario for that many nodes; malloc'd. (quick.c) */
 char *tb_quick_scenario(unsigned nodes, unsigned sites);
+char *tb_patroni_scenario(unsigned nodes, unsigned etcd_hosts, unsigned sites);
 
 /* An order whose answer comes with a descriptor. Returns it, or -1 with a sentence. (order.c) */
 int tb_order_file(const char *state, char **reterr_why, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /* Waits until all nodes that have power see each other and quorum, their start-up units are up, and
- * the cluster has nothing left to do. `nodes`: so many must have power. Returns 0, or an exit code
- * with a sentence. (settle.c) */
+ * the cluster has nothing left to do; with Patroni, until all replicas stream. `nodes`: so many
+ * must have power. Returns 0, or an exit code with a sentence. (settle.c) */
 int tb_settle(const char *state, unsigned nodes, int64_t patience_ms, char **reterr_why);
 
 /* Runs a command on a node. Returns its output, malloc'd, or NULL if it fails. (settle.c) */

@@ -276,6 +276,18 @@ char *campaign_profile_path(const struct campaign *campaign, uint32_t policy)
     return *profile == '\0' ? NULL : path_from(campaign, profile);
 }
 
+char *campaign_program_path(const struct campaign *campaign, uint32_t policy)
+{
+    const struct campaign_policy *given = &campaign->policies[policy];
+    for (uint32_t i = 0; streq(given->decider, "program") && i < given->own_count; i++) {
+        const char *command = skip_prefix(given->owns[i], "command=");
+        if (command != NULL && *command != '\0') {
+            return path_from(campaign, command);
+        }
+    }
+    return NULL;
+}
+
 static bool read_plan(struct campaign *campaign, const char *path, char **reterr_why)
 {
     size_t size = 0;
@@ -373,15 +385,17 @@ static void replace_string(cJSON *root, const char *path, const char *string)
     scn_json_put(root, path, value.data, &why);
 }
 
-char *campaign_moved(const struct campaign *campaign, const char *scenario, char *const *profiles)
+char *campaign_moved(const struct campaign *campaign, const char *scenario, char *const *files)
 {
     CAU_OWNED char *why = NULL;
     JSON_OWNED *root = json_parse(campaign->plan_text, strlen(campaign->plan_text), &why);
     replace_string(root, "scenario", scenario);
     for (uint32_t i = 0; i < campaign->policy_count; i++) {
-        if (profiles[i] != NULL) {
-            CAU_OWNED char *path = xasprintf("policies[%u].profile", i);
-            replace_string(root, path, profiles[i]);
+        if (files[i] != NULL) {
+            bool is_profile = *campaign->policies[i].profile != '\0';
+            CAU_OWNED char *path =
+                xasprintf("policies[%u].%s", i, is_profile ? "profile" : "settings.command");
+            replace_string(root, path, files[i]);
         }
     }
     return json_print(root);

@@ -145,14 +145,17 @@ struct scenario *campaign_current(const struct campaign *campaign, char *const *
 struct strv;
 void campaign_list_minimums(const struct campaign *campaign, struct strv *ret);
 
-/* The plan's text with other places of the scenario and the profiles; `profiles` has an entry for
- * each policy, NULL where it has none. malloc'd. */
-char *campaign_moved(const struct campaign *campaign, const char *scenario, char *const *profiles);
+/* The plan's text with other places of the scenario, the profiles and the programs; `files` has an
+ * entry for each policy, NULL where it has neither. malloc'd. */
+char *campaign_moved(const struct campaign *campaign, const char *scenario, char *const *files);
 
 /* The word for its engine. */
 enum engine_id campaign_engine(const struct campaign *campaign);
 
 /* A policy's profile as a path that can be opened, malloc'd; NULL: it has none. */
 char *campaign_profile_path(const struct campaign *campaign, uint32_t policy);
+
+/* Likewise the executable of a policy whose decider is a program. */
+char *campaign_program_path(const struct campaign *campaign, uint32_t policy);
 
 #endif

@@ -228,6 +228,10 @@ void scn_check_fault(struct scn_reader *reader, const struct scn_at *at, void *e
     if (traits & HITS_COORDINATOR && fault->coordinator == CAU_NO_NODE) {
         scn_fail_key(reader, at, "coordinator", "must not be null");
     }
+    if (!scenario_allows_fault(scenario, fault->kind)) {
+        scn_fail_key(reader, at, "kind", "a Patroni cluster cannot have the fault %s",
+                     cau_word(&scenario_fault_words, fault->kind));
+    }
     if (fault->kind == FAULT_WITNESS_LOST && scenario->quorum.device == CAU_QUORUM_DEVICE_NONE) {
         scn_fail_key(reader, at, "kind", "the cluster has no witness that could fail");
     }

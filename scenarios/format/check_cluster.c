@@ -1,5 +1,7 @@
 /* What depends on the whole scenario: a link between any two sites, quorum rules that Corosync
- * would start with, updates that require each other. See read.h. */
+ * would start with, updates that require each other, and what a Patroni cluster may contain. See
+ * read.h. */
+#include "scenarios/format/corosync_times.h"
 #include "scenarios/format/read.h"
 
 #include "core/util/strv.h"
@@ -183,9 +185,158 @@ static void check_circles(struct scn_reader *reader, const struct scn_at *at)
     }
 }
 
+static void complete_detection(struct scenario *scenario)
+{
+    uint32_t members = 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        members += scenario->nodes[i].kind == CAU_KIND_MEMBER;
+    }
+    if (scenario->detection == 0) {
+        scenario->detection = (sim_nsec)corosync_default_detection(members) * 1000000;
+    }
+}
+
+/* ---- Patroni ---- */
+
+bool scn_patroni_lacks_key(const struct scenario *scenario, const struct scn_table *table,
+                           const char *key)
+{
+    if (scenario == NULL || !scenario->patroni.given) {
+        return false;
+    }
+    for (const char *const *one = table->pacemaker_keys; one != NULL && *one != NULL; one++) {
+        if (streq(*one, key)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void scn_check_patroni_keys(struct scn_reader *reader, const struct scn_table *table,
+                            const struct scn_at *at)
+{
+    for (size_t i = 0; i < table->count; i++) {
+        const char *key = table->rows[i].key;
+
+        if (scn_patroni_lacks_key(reader->scenario, table, key) && scn_given(at, key)) {
+            scn_fail_key(reader, at, key, "cannot be used in a Patroni cluster");
+        }
+    }
+}
+
+bool scenario_allows_fault(const struct scenario *scenario, enum scenario_fault_kind kind)
+{
+    return !scenario->patroni.given ||
+           (kind != FAULT_WITNESS_LOST && kind != FAULT_MAINTENANCE && kind != FAULT_INELIGIBLE &&
+            kind != FAULT_BAN && kind != FAULT_ADD_RESOURCE && kind != FAULT_DELETE_RESOURCE &&
+            kind != FAULT_FAILED_MIGRATION);
+}
+
+/* Like scn_fail_key, for a key of the element `index` of a list in the root. */
+static void fail_element(struct scn_reader *reader, const struct scn_at *root, const char *list,
+                         uint32_t index, const char *key, const char *message)
+{
+    char path[64];
+
+    snprintf(path, sizeof path, "%s[%u].%s", list, index, key);
+    scn_fail_key(reader, root, path, "%s", message);
+}
+
+static bool is_patroni_impairment(uint8_t kind)
+{
+    return kind == IMPAIRED_NONE || kind == IMPAIRED_UNITS || kind == IMPAIRED_REPLICATION_QUERY;
+}
+
+static void check_patroni_nodes(struct scn_reader *reader, const struct scn_at *at)
+{
+    const struct scenario *scenario = reader->scenario;
+    uint32_t votes = 0;
+
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        if (scenario->nodes[i].votes > 1) {
+            fail_element(reader, at, "nodes", i, "votes",
+                         "must be 1 for a node with an etcd member, and otherwise 0");
+        }
+        if (!is_patroni_impairment(scenario->nodes[i].impaired)) {
+            fail_element(reader, at, "nodes", i, "impaired",
+                         "can only be units in a Patroni cluster");
+        }
+        votes += scenario->nodes[i].votes;
+    }
+    if (votes == 0) {
+        scn_fail_key(reader, at, "nodes", "at least one node needs an etcd member, and so a vote");
+    }
+}
+
+static void check_database(struct scn_reader *reader, const struct scn_at *at)
+{
+    const struct scenario *scenario = reader->scenario;
+
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        if (!scenario->roles[i].promotable || !scenario->roles[i].probed) {
+            scn_fail_key(reader, at, "roles",
+                         "\"%s\" must be promotable and probed: a Patroni cluster runs nothing but "
+                         "the replicas of its database",
+                         scenario->roles[i].name);
+        }
+    }
+    if (scenario->service_count != 1) {
+        scn_fail_key(reader, at, "roles",
+                     "a Patroni cluster needs one role for each node with Patroni, and all must "
+                     "have the same \"service\"");
+    } else if (scenario->services[0].promoted_count != 1) {
+        scn_fail_key(reader, at, "roles", "exactly one must be promoted in a Patroni cluster");
+    }
+}
+
+/* Checks a whole Patroni cluster, and derives the settings that it has no keys for. */
+static void complete_patroni(struct scn_reader *reader, const struct scn_at *at)
+{
+    struct scenario *scenario = reader->scenario;
+    const struct scenario_patroni *patroni = &scenario->patroni;
+
+    scn_check_patroni_keys(reader, &scn_root, at);
+    check_patroni_nodes(reader, at);
+    check_database(reader, at);
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        if (!is_patroni_impairment(scenario->updates[i].impairs)) {
+            fail_element(reader, at, "updates", i, "impairs",
+                         "can only be units or replication_query in a Patroni cluster");
+        }
+    }
+    bool skips_drain = scenario->options.policy.pause == CAU_PAUSE_NO_DRAIN;
+    for (uint32_t i = 0; i < scenario->coordinator_count; i++) {
+        skips_drain |= scenario->coordinators[i].options.policy.pause == CAU_PAUSE_NO_DRAIN;
+    }
+    if (skips_drain) {
+        scn_fail_key(reader, at, "policy.force_pause_no_drain",
+                     "cannot be used in a Patroni cluster, where a real run refuses it");
+    }
+    scenario->detection = patroni->loop_wait + patroni->retry_timeout;
+    if (patroni->ttl < scenario->detection) {
+        scn_fail_key(reader, at, "cluster.patroni.ttl",
+                     "must be at least loop_wait plus retry_timeout, or a primary could outlast "
+                     "its leader key");
+    }
+    scenario->fencing = false;
+    scenario->no_quorum_policy = NO_QUORUM_DEMOTE;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        scenario->nodes[i].feature_set = 0;
+    }
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        scenario->roles[i].monitor = patroni->loop_wait;
+    }
+}
+
+/* ---- the whole scenario ---- */
+
 void scn_check_scenario(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
     (void)element;
+    if (reader->scenario->patroni.given) {
+        complete_patroni(reader, at);
+    }
+    complete_detection(reader->scenario);
     complete_links(reader, at, scn_find_row(&scn_root, "links")->table);
     check_quorum(reader, at);
     check_circles(reader, at);

@@ -98,13 +98,9 @@ static char *check_rest(const struct scenario *scenario, const struct cau_option
     if (!some_left(scenario, options)) {
         return xasprintf("exclude: leaves no node to update");
     }
-    if (options->pre_script && !scenario->pre.present) {
-        return xasprintf("pre_update_script: needs scripts.pre, which describes how the script "
-                         "behaves in the simulation");
-    }
-    if (options->post_script && !scenario->post.present) {
-        return xasprintf("post_update_script: needs scripts.post, which describes how the script "
-                         "behaves in the simulation");
+    if (scenario->patroni.given && options->policy.stop_stack == CAU_STOP_STACK_ALWAYS) {
+        return xasprintf("stop_cluster_stack: cannot be Always in a Patroni cluster, where etcd "
+                         "runs until the node restarts");
     }
     why = check_plugins(scenario, options);
     if (!why && options->reboot_mode == CAU_REBOOT_PLUGIN_CUSTOM &&

@@ -19,4 +19,11 @@ static inline uint64_t corosync_default_consensus(uint64_t token_timeout)
     return token_timeout + token_timeout / 5;
 }
 
+/* The detection time of a cluster with Corosync's default settings. */
+static inline uint64_t corosync_default_detection(uint64_t members)
+{
+    uint64_t token = corosync_token_timeout(COROSYNC_TOKEN_MS, COROSYNC_COEFFICIENT_MS, members);
+    return token + corosync_default_consensus(token);
+}
+
 #endif

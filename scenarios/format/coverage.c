@@ -1,10 +1,14 @@
-/* What a capture did not ask the cluster about. */
+/* What a capture did not ask the cluster about, and what the model cannot apply of it. */
 #include "scenarios/format/coverage.h"
 
 #include "core/util/owned.h"
 #include "core/util/sort.h"
+#include "core/util/strv.h"
+#include "core/util/text.h"
+#include "scenarios/format/format.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static bool is_in_service(const struct scenario_node *node)
 {
@@ -188,4 +192,65 @@ bool scenario_fencing_is_unread(const struct scenario *scenario)
     return scenario->captured &&
            (scenario->detection_guessed ||
             (scenario->place_count > 0 && scenario->placement_limits == LIMITS_UNKNOWN));
+}
+
+/* ---- refusals that the model cannot apply ---- */
+
+static bool has_name(char *const *names, uint32_t count, const char *name)
+{
+    return scn_place_of(names, count, name) != CAU_NO_NODE;
+}
+
+bool scenario_leaves_out(const struct cau_options *options, const char *node)
+{
+    return has_name(options->exclude, options->exclude_count, node) ||
+           (options->only_node_count > 0 &&
+            !has_name(options->only_nodes, options->only_node_count, node));
+}
+
+/* Does the service lack a state_copy, although the run must keep its state? That is so if the copy
+ * was not running, and in the captures of 0.7.0 and earlier. */
+static bool lacks_state_copy(const struct scenario *scenario, char *name)
+{
+    const struct cau_options *options = &scenario->options;
+
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        if (scenario_service_is_named(scenario, i, &name, 1)) {
+            return scenario->roles[scenario->services[i].roles[0]].state_holder == 0 &&
+                   !scenario_service_is_named(scenario, i, options->may_stop,
+                                              options->may_stop_count);
+        }
+    }
+    return !has_name(options->may_stop, options->may_stop_count, name);
+}
+
+bool scenario_lacks_refusal(const struct scenario *scenario, const cJSON *finding)
+{
+    if (!streq(json_get_string(finding, "Reason", ""), "CopyWouldBeLost")) {
+        return streq(json_get_string(finding, "Severity", ""), "Error") &&
+               (json_get_bool(finding, "Refuses") || json_get_bool(finding, "Mandatory"));
+    }
+    /* A capture of 0.5.0 names the service only at the end of the message. */
+    const char *last_word = strrchr(json_get_string(finding, "Message", ""), ' ');
+    CAU_OWNED char *service =
+        xstrdup(json_get_string(finding, "Service", last_word != NULL ? last_word + 1 : ""));
+
+    return scenario->options.policy.pause == CAU_PAUSE_AUTO &&
+           !scenario_leaves_out(&scenario->options, json_get_string(finding, "Node", "")) &&
+           lacks_state_copy(scenario, service);
+}
+
+char *scenario_list_lacking_refusals(const struct scenario *scenario)
+{
+    JSON_OWNED *check = cJSON_Parse(scenario->check);
+    CAU_TEXT(list);
+
+    JSON_FOR_EACH (finding, json_get(check, "Findings")) {
+        if (scenario_lacks_refusal(scenario, finding)) {
+            cau_text_item(&list, "; ", "%s: %s [%s]", json_get_string(finding, "Node", "cluster"),
+                          json_get_string(finding, "Message", ""),
+                          json_get_string(finding, "Rule", ""));
+        }
+    }
+    return list.size > 0 ? cau_text_take(&list) : NULL;
 }

@@ -21,7 +21,7 @@ static WORDS(recovery, "on-fail", "restart", "fence", "block");
 static WORDS(fate, "fate", "succeeds", "fails", "loops", "kills", "falls_back", "crashes",
              "aborts");
 static WORDS(impairment, "impairment", "none", "hosting", "fencing", "qdevice", "units",
-             "second_copy", "sbd_disk", "replication_query", "daemon");
+             "second_copy", "sbd_disk", "replication_query", "daemon", "link");
 static WORDS(takeover, "takeover", "refuse", "expired", "now");
 static WORDS(request, "request", "none", "stop", "pause", "resume");
 static WORDS(per, "per", "none", "restart", "install", "drain");
@@ -45,7 +45,7 @@ static const struct scn_row site_rows[] = {
     KEY(scenario_site, uplink, RATE, "\"10Gbps\""),
 };
 static const struct scn_table sites = {ROWS("site", site_rows, scenario_site), .ref = SCN_REF_SITE,
-                                       .expands = true};
+                                       .expands = true, .may_be_number = true};
 
 static const struct scn_row link_rows[] = {
     KEY_OF(scenario_link, site, between, PAIR, NULL, .required = ALWAYS),
@@ -101,22 +101,37 @@ static const struct scn_row fencing_rows[] = {
 };
 static const struct scn_table fencing = {ROWS("fencing", fencing_rows, scenario)};
 
+static WORDS(synchronous, "synchronous_mode", "off", "on", "strict");
+static const struct scn_row patroni_rows[] = {
+    SPAN(scenario_patroni, ttl, "\"30s\"", .min = 1),
+    SPAN(scenario_patroni, loop_wait, "\"10s\"", .min = 1),
+    SPAN(scenario_patroni, retry_timeout, "\"10s\"", .min = 1),
+    KEY(scenario_patroni, synchronous_mode, WORD, "\"off\"", .words = &synchronous_words),
+    KEY(scenario_patroni, synchronous_node_count, INT, "1", .min = 1, .max = CAU_NODES_MAX),
+    KEY(scenario_patroni, failsafe_mode, BOOL, "false"),
+};
+static const struct scn_table patroni = {ROWS("Patroni cluster", patroni_rows, scenario_patroni)};
+
 static const struct scn_row cluster_rows[] = {
     KEY_OF(scenario, cluster, name, NAME, NULL, .required = ALWAYS),
+    PERHAPS(patroni, IN(scenario, patroni), IN(scenario, patroni.given)),
     OBJECT(quorum),
     OBJECT(fencing),
     KEY(scenario, no_quorum_policy, WORD, UNLESS("\"stop\"", NO_QUORUM_STOP),
         .words = &no_quorum_words),
     KEY(scenario, migration_limit, INT, OR_NONE(0), .min = 1, .max = 1000000),
     SEVERAL(scenario, ignored_options, ignored_option_count, TEXTS),
-    SPAN(scenario, detection, "\"2.2s\"", .min = 1),
+    SPAN(scenario, detection, OR_NONE(0), .min = 1),
     KEY(scenario, detection_guessed, BOOL, UNLESS("false", 0)),
     SPAN(scenario, join, "\"2s\""),
     SPAN(scenario, start_delay, SECONDS(0)),
     SPAN(scenario, lock_settle, "\"5s\""),
     KEY(scenario, enable_soft_reboot, BOOL, "false"),
 };
-static const struct scn_table cluster = {ROWS("cluster", cluster_rows, scenario)};
+static const struct scn_table cluster = {ROWS("cluster", cluster_rows, scenario),
+                                         PACEMAKER_KEYS("quorum", "fencing", "no_quorum_policy",
+                                                        "migration_limit", "detection",
+                                                        "detection_guessed", "start_delay")};
 
 static const struct scn_row repository_rows[] = {
     KEY_OF(scenario, repository_site, site, SITE, NULL),
@@ -185,9 +200,15 @@ static const struct scn_row node_rows[] = {
     KEY(scenario_node, mark_by_monitor, BOOL, NO),
     KEY(scenario_node, mark_has_fix, BOOL, NO),
 };
-static const struct scn_table nodes = {ROWS("node", node_rows, scenario_node), .ref = SCN_REF_NODE,
-                                       .defaults = "node_defaults", .expands = true,
-                                       .check = scn_check_node};
+static const struct scn_table nodes = {ROWS("node", node_rows, scenario_node),
+                                       .ref = SCN_REF_NODE,
+                                       .defaults = "node_defaults",
+                                       .expands = true,
+                                       .may_be_number = true,
+                                       .check = scn_check_node,
+                                       PACEMAKER_KEYS("kind", "maintenance", "feature_set",
+                                                      "eligible_after", "fencing_delay",
+                                                      "fence_needs", "fence_fallback")};
 
 #define AT_MOST(key) SPAN(scenario_unknown, key, OR_NONE(0), .min = 1)
 static const struct scn_row unknown_rows[] = {AT_MOST(stop), AT_MOST(start), AT_MOST(promote),
@@ -236,6 +257,8 @@ static const struct scn_row role_rows[] = {
     SPAN(scenario_role, failure_timeout, SECONDS(0)),
     KEY(scenario_role, client_recovery, SPAN, OR_NONE(-1), .max = INT64_C(86400000000000)),
     KEY(scenario_role, takes_over, TEXT, OR_EMPTY),
+    KEY(scenario_role, state_copy, TEXT, OR_EMPTY),
+    KEY(scenario_role, copy_stops_last, BOOL, NO),
     KEY(scenario_role, promotable, BOOL, NO),
     SPAN(scenario_role, promote, SECONDS(2)),
     SPAN(scenario_role, demote, SECONDS(2)),
@@ -243,7 +266,8 @@ static const struct scn_row role_rows[] = {
     SPAN(scenario_role, demote_timeout, OR_NONE(0), .min = 1),
     KEY(scenario_role, score, INT, UNLESS("100", 100), .min = -1000000, .max = 1000000),
     KEY(scenario_role, in_sync, BOOL, YES),
-    KEY(scenario_role, catch_up, SPAN, SECONDS(0), .max = SIM_NEVER),
+    KEY(scenario_role, catch_up, DIST, SECONDS(0), .max = SIM_NEVER),
+    KEY(scenario_role, catch_up_guessed, BOOL, NO),
     KEY(scenario_role, probed, BOOL, NO),
     KEY(scenario_role, unmeasured, BOOL, NO),
     KEY(scenario_role, starts_alone, BOOL, NO),
@@ -253,9 +277,17 @@ static const struct scn_row role_rows[] = {
     KEY(scenario_role, stateless, BOOL, NO),
     KEY(scenario_role, known_to_elect_late, BOOL, NO),
 };
-static const struct scn_table roles = {ROWS("role", role_rows, scenario_role), .ref = SCN_REF_ROLE,
-                                       .expands = true, .check = scn_check_role,
-                                       .check_list = scn_check_roles};
+static const struct scn_table roles = {
+    ROWS("role", role_rows, scenario_role),
+    .ref = SCN_REF_ROLE,
+    .expands = true,
+    .check = scn_check_role,
+    .check_list = scn_check_roles,
+    PACEMAKER_KEYS("size", "with_promoted", "movable", "parent", "members", "agent", "nodes",
+                   "managed", "guarded", "migrate", "monitor", "on_fail", "migration_threshold",
+                   "failure_timeout", "takes_over", "state_copy", "copy_stops_last", "unmeasured",
+                   "starts_alone", "outranks_primary", "elects_late", "stateless",
+                   "known_to_elect_late")};
 
 static const struct scn_row place_rows[] = {
     SEVERAL(scenario_place, moved, moved_count, TEXTS),
@@ -369,9 +401,9 @@ static const struct scn_row update_rows[] = {
     KEY(scenario_update, former_suspect, BOOL, NO),
     KEY(scenario_update, rejected, BOOL, NO),
 };
-static const struct scn_table updates = {ROWS("update", update_rows, scenario_update),
-                                         .ref = SCN_REF_UPDATE, .expands = true,
-                                         .check = scn_check_update};
+static const struct scn_table updates = {
+    ROWS("update", update_rows, scenario_update), .ref = SCN_REF_UPDATE, .expands = true,
+    .check = scn_check_update, PACEMAKER_KEYS("feature_set", "cluster_stack")};
 
 static const struct scn_row not_now_rows[] = {
     {"nodes", "[]", .type = SCN_NODES, ARRAY(scenario_script, not_now, not_now_count)},
@@ -601,12 +633,13 @@ static const struct scn_row root_rows[] = {
     KEY_OF(scenario, start_ms, start, DATE, "\"2030-01-01T00:00:00Z\""),
     KEY(scenario, seed, SEED, "1"),
     {"cluster", .type = SCN_OBJECT, .table = &cluster, .required = ALWAYS},
-    LIST(scenario, sites, site_count, "[{\"name\": \"site1\"}]", .min = 1, .max = 1000),
+    LIST(scenario, sites, site_count, "[{\"name\": \"site1\"}]", .min = 1,
+         .max = SCENARIO_SITES_MAX),
     LIST(scenario, links, link_count, "[]", .max = 1000000),
     OBJECT(network),
     {"node_defaults", .type = SCN_SKIP, .table = &nodes},
     LIST(scenario, nodes, node_count, NULL, .required = ALWAYS, .min = 1, .max = CAU_NODES_MAX),
-    LIST(scenario, roles, role_count, "[]", .max = 1000000),
+    LIST(scenario, roles, role_count, "[]", .max = SCENARIO_ROLES_MAX),
     SEVERAL(scenario, other_services, other_service_count, TEXTS),
     LIST(scenario, fail_counts, fail_count_count, UNLESS("[]", 0), .max = 100000),
     PERHAPS(placement, 0, IN(scenario, placement_given)),
@@ -628,7 +661,8 @@ static const struct scn_row root_rows[] = {
     KEY(scenario, check, JSON, OR_NONE(0), .form = "{}"),
 };
 const struct scn_table scn_root = {ROWS("scenario", root_rows, scenario),
-                                   .check = scn_check_scenario};
+                                   .check = scn_check_scenario,
+                                   PACEMAKER_KEYS("other_services", "fail_counts", "placement")};
 
 const struct scn_law scn_laws[4] = {
     {"uniform", "min", "max", NULL, LAW_UNIFORM, 0},

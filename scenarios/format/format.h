@@ -105,11 +105,14 @@ extern const struct scn_reference scn_references[];
 struct scn_table {
     const char *one; /* "node": for sentences */
     const struct scn_row *rows;
-    size_t count, size;     /* of rows; of the struct */
+    size_t count, size; /* of rows; of the struct */
+    /* The keys that a Patroni cluster does not have, up to a NULL; or NULL. */
+    const char *const *pacemaker_keys;
     const uint32_t *traits; /* as bits, of each kind that the first row tells apart; or NULL */
     const char *defaults;   /* key of the root object whose values stand in for missing ones */
     uint8_t ref;            /* enum scn_ref: what refers to an element of this list */
     bool expands;           /* "count": n stands for n of them, % in texts for the number */
+    bool may_be_number;     /* the whole list may be such a count */
     /* More checks of one element, and what the rows cannot fill in. */
     scn_check *check;
     scn_check *check_list; /* the same of a whole list, once it is read; no element */
@@ -141,6 +144,10 @@ const struct scn_row *scn_find_row(const struct scn_table *table, const char *ke
 
 /* The traits of an element's kind; all of them where there are no kinds. */
 uint32_t scn_traits(const struct scn_table *table, const void *element);
+
+/* Is it a key of the table that this scenario, which may be NULL, cannot have under Patroni? */
+bool scn_patroni_lacks_key(const struct scenario *scenario, const struct scn_table *table,
+                           const char *key);
 
 /* Lets go of all that was read into `base` by a table. */
 void scn_free_rows(const struct scn_table *table, void *base);

@@ -164,9 +164,9 @@ void scn_check_placement(struct scn_reader *reader, const struct scn_at *at, voi
     }
     mark_tied_roles(scenario);
     rank_roles(scenario);
-    if (!can_allocate((uint64_t)roles * count * sizeof *scenario->place_nodes)) {
-        scn_fail_key(reader, at, "places",
-                     "%u places of %u roles need more memory than is available", count, roles);
+    if ((uint64_t)roles * count > SCENARIO_PRODUCT_MAX) {
+        scn_fail_key(reader, at, "places", "%u places times %u roles exceed the limit of %d", count,
+                     roles, SCENARIO_PRODUCT_MAX);
         return;
     }
     scenario->place_nodes = xcalloc((size_t)roles * count, sizeof *scenario->place_nodes);

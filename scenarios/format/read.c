@@ -76,6 +76,7 @@ void scn_check_given(struct scn_reader *reader, const struct scn_table *table,
 {
     uint32_t traits = scn_traits(table, base);
 
+    scn_check_patroni_keys(reader, table, at);
     for (size_t i = 0; i < table->count; i++) {
         const struct scn_row *row = &table->rows[i];
 

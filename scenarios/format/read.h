@@ -161,6 +161,10 @@ scn_check scn_check_scenario, scn_check_node, scn_check_role, scn_check_roles, s
 
 scn_check scn_check_bad_updates;
 
+/* In a Patroni cluster, refuses the keys of an object that only Pacemaker has. */
+void scn_check_patroni_keys(struct scn_reader *reader, const struct scn_table *table,
+                            const struct scn_at *at);
+
 /* These read the files that their keys name (inputs/). */
 scn_check scn_check_platform, scn_check_trace, scn_check_outage;
 

@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define COPIED_MAX (64u << 20) /* bytes of text that the counts of one list stand for */
+
 struct list {
     struct scn_reader *reader;
     const struct scn_row *row;
@@ -70,6 +72,7 @@ static void make_template(struct list *list)
         return;
     }
     scn_check_table_keys(reader, &over, table, false);
+    scn_check_patroni_keys(reader, table, &over);
     for (size_t i = 0; i < table->count; i++) {
         if (table->rows[i].required && json_get(over.json, table->rows[i].key)) {
             scn_fail_key(reader, &over, table->rows[i].key,
@@ -100,8 +103,9 @@ static uint32_t read_count(struct list *list, const struct scn_at *at, const str
     CAU_OWNED char *text = json_print(at->json);
 
     list->copied += (uint64_t)ret * strlen(text);
-    if (!can_allocate(list->copied)) {
-        scn_fail(list->reader, count, "%" PRIu32 " copies need more memory than is available", ret);
+    if (list->copied > COPIED_MAX) {
+        scn_fail(list->reader, count, "%" PRIu32 " copies of this entry exceed the limit of %u MiB",
+                 ret, COPIED_MAX >> 20);
     }
     return ret;
 }
@@ -190,7 +194,7 @@ void scn_read_list(struct scn_reader *reader, const struct scn_at *at, const str
     JSON_OWNED *made = NULL;
     struct scn_at short_form = *at;
 
-    if (table->expands && cJSON_IsNumber(at->json)) {
+    if (table->may_be_number && cJSON_IsNumber(at->json)) {
         CAU_OWNED char *text = xasprintf("[{\"count\": %" PRIu32 ", \"name\": \"%s%%\"}]",
                                          read_number(&list, at, "a list, or "), table->one);
         made = xcheck(cJSON_Parse(text));

@@ -415,7 +415,9 @@ void scn_read_value(struct scn_reader *reader, const struct scn_at *at, const st
 
     if (json_kind(at->json) != JSON_NULL || to->row->type == SCN_TEXT) {
         readers[to->row->type](reader, at, to);
-    } else if (to->row->type == SCN_TRIGGER) { /* null: what stands for "none" */
+    } else if (to->row->type == SCN_DIST) { /* null: what stands for "none" */
+        *(struct scenario_dist *)to->place = (struct scenario_dist){.a = to->row->none};
+    } else if (to->row->type == SCN_TRIGGER) {
         when->node = CAU_NO_NODE;
     } else if (to->row->type == SCN_EVERY || to->row->type == SCN_CHANCE) {
         when->repeats = false;

@@ -58,6 +58,8 @@
               .count_offset = flag                                                                 \
     }
 
+#define PACEMAKER_KEYS(...) .pacemaker_keys = ((const char *const[]){__VA_ARGS__, NULL})
+
 #define WORDS(id, what, ...)                                                                       \
     const struct cau_words id##_words = {what, (const char *const[]){__VA_ARGS__},                 \
                                          ARRAY_SIZE(((const char *const[]){__VA_ARGS__}))}

@@ -45,7 +45,11 @@ struct scenario_request {
     uint8_t kind;              /* enum cau_request_kind */
 };
 
-#define SCENARIO_DAYS_MAX 1100 /* from the start of a scenario to that of its last run */
+#define SCENARIO_SITES_MAX   200
+#define SCENARIO_ROLES_MAX   100000
+/* Of two counts that multiply: nodes and updates, roles and places, points and factors. */
+#define SCENARIO_PRODUCT_MAX 2000000
+#define SCENARIO_DAYS_MAX    1100 /* from the start of a scenario to that of its last run */
 
 struct scenario_coordinator {
     char *name;
@@ -84,15 +88,28 @@ enum scenario_no_quorum {
     NO_QUORUM_FENCE,
 };
 
+enum scenario_synchronous { SYNCHRONOUS_OFF, SYNCHRONOUS_ON, SYNCHRONOUS_STRICT };
+
+/* Patroni's dynamic configuration. Such a cluster has one service, and its votes are etcd's. */
+struct scenario_patroni {
+    bool given;
+    sim_nsec ttl, loop_wait, retry_timeout;
+    uint8_t synchronous_mode; /* enum scenario_synchronous */
+    uint32_t synchronous_node_count;
+    bool failsafe_mode;
+};
+
 struct scenario {
     char *name, *note, *cluster;
     char *assumed;               /* see scenario_assumptions; NULL or "": nothing */
     size_t assumed_summary_size; /* of its part before the rates that --assume has listed, or 0 */
+    bool has_state_copies;       /* some role has a state_copy */
     char *check;   /* JSON: what `caucus capture` found by the rules of `caucus check`; or NULL */
     bool captured; /* `measured` is there */
     struct scenario_measured measured;
     cau_msec start_ms;
     uint64_t seed;
+    struct scenario_patroni patroni;
     struct cau_quorum_options quorum;
     char *tie_breaker_node;  /* auto_tie_breaker_node as it was written; "": the lowest, */
     enum cau_quorum_tie tie; /* and what it means, with the nodes' tie_place */
@@ -227,6 +244,9 @@ bool scenario_placement_is_unasked(const struct scenario *scenario, uint32_t nod
 
 /* Is that because some set of nodes has no answer at all? `capture --nodes-out` supplies those. */
 bool scenario_placement_lacks_sets(const struct scenario *scenario, uint32_t nodes_out);
+
+/* Can a cluster of this scenario's kind have the fault? */
+bool scenario_allows_fault(const struct scenario *scenario, enum scenario_fault_kind kind);
 
 /* Is fencing on, and does some member's fencing have this dependency? */
 bool scenario_has_fence_needs(const struct scenario *scenario, enum scenario_fence_needs needs);

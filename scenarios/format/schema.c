@@ -76,12 +76,13 @@ static void put_words(struct cau_text *to, const struct cau_words *words, int64_
 static void put_list(struct cau_text *to, const struct scn_row *row)
 {
     bool expands = row->table->expands;
-    cau_text_say(to, expands ? "{'anyOf':[{'type':'array','items':" : "{'type':'array','items':");
+    cau_text_say(to, row->table->may_be_number ? "{'anyOf':[{'type':'array','items':"
+                                               : "{'type':'array','items':");
     put_table(to, row->table, expands ? row->max : 0, false);
     if (row->min > 0) {
         cau_text_printf(to, ",'minItems':%" PRId64, row->min);
     }
-    if (expands) {
+    if (row->table->may_be_number) {
         cau_text_say(to, "},");
         put_range(to, "integer", 1, row->max);
         cau_text_say(to, "]}");
@@ -350,12 +351,14 @@ static void write_exactly(cJSON *item)
 
 /* ---- descriptions ---- */
 
-extern const char scn_key_descriptions[]; /* keys.txt */
+static const char key_descriptions[] = {
+#embed "keys.txt" suffix(, 0)
+};
 
 static void add_description(cJSON *schema, const char *path)
 {
     CAU_OWNED char *start = xasprintf("\n%s: ", path);
-    const char *line = strstr(scn_key_descriptions, start);
+    const char *line = strstr(key_descriptions, start);
     if (line != NULL) {
         line += strlen(start);
         CAU_OWNED char *text = xstrndup(line, strcspn(line, "\n"));

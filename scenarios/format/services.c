@@ -7,6 +7,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 bool scenario_role_may_run(const struct scenario_role *role, uint32_t node)
 {
@@ -81,6 +82,10 @@ uint32_t scenario_service_minimum(const struct scenario *scenario, uint32_t serv
         uint32_t own = scenario->roles[one->roles[i]].min_instances;
 
         minimum = own > minimum ? own : minimum;
+    }
+    if (scenario->patroni.synchronous_mode == SYNCHRONOUS_STRICT) {
+        /* Patroni makes do with fewer standbys than synchronous_node_count, but not with none. */
+        minimum = MAX(minimum, MIN(2, one->role_count));
     }
     return minimum > 0 ? minimum : 1;
 }
@@ -194,6 +199,9 @@ void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *el
         (scn_given(at, "in_sync") || scn_given(at, "catch_up"))) {
         scn_fail_key(reader, at, scn_given(at, "in_sync") ? "in_sync" : "catch_up",
                      "needs \"promotable\": true, or a clone that is probed or unmeasured");
+    }
+    if (role->copy_stops_last && *role->state_copy == '\0') {
+        scn_fail_key(reader, at, "copy_stops_last", "needs \"state_copy\"");
     }
     if (role->promotable && (role->size > 0 || role->migrate > 0 || role->with_promoted)) {
         scn_fail_key(reader, at, "promotable",
@@ -319,6 +327,16 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
     service->id = cau_service_id(service->name);
     service->promotable = first->promotable;
     service->waits_for_copies = cau_agent_has(first->agent, CAU_AGENT_WAITS_FOR_COPIES);
+    const struct cau_replication_setup setup = {.agents = first->agent,
+                                                .stateless = first->stateless,
+                                                .several_primaries = service->promoted_count > 1,
+                                                .outranks_primary = first->outranks_primary};
+    service->protection = service->promotable ? cau_protection_of(&setup) : 0;
+    service->scores_one_replica = cau_agent_has(first->agent, CAU_AGENT_SCORES_ONE_REPLICA);
+    service->reports_minimum = cau_agent_has(first->agent, CAU_AGENT_REPORTS_MINIMUM);
+    service->reports_need =
+        !first->promotable && cau_agent_has(first->agent, CAU_AGENT_REPORTS_NEED);
+    service->is_dlm = cau_agent_has(first->agent, CAU_AGENT_DLM);
     service->client_recovery =
         first->client_recovery >= 0
             ? first->client_recovery
@@ -335,22 +353,41 @@ static bool is_single(const struct scenario *scenario, const struct scenario_rol
     return !role->clone && scenario->services[role->service].role_count == 1;
 }
 
-static void link_takeover(struct scn_reader *reader, const struct scn_at *at, uint32_t index)
+/* Returns 1 + the role that `server` names as its partner, or 0 after an error. */
+static uint32_t find_partner(struct scn_reader *reader, const struct scn_at *at,
+                             const struct scenario_role *server, const char *relation,
+                             const char *name)
 {
-    struct scenario *scenario = reader->scenario;
-    struct scenario_role *server = &scenario->roles[index];
-    uint32_t copy = scn_index_find(&reader->index[SCN_REF_ROLE], server->takes_over);
+    const struct scenario *scenario = reader->scenario;
+    uint32_t partner = scn_index_find(&reader->index[SCN_REF_ROLE], name);
 
-    if (copy == CAU_NO_NODE || copy == index) {
-        scn_fail(reader, at, "\"%s\" takes over \"%s\", which must be the name of another role",
-                 server->name, server->takes_over);
-    } else if (!is_single(scenario, server) || !is_single(scenario, &scenario->roles[copy])) {
-        scn_fail(reader, at,
-                 "\"%s\" takes over \"%s\", so each must be a service with one instance",
-                 server->name, server->takes_over);
-    } else {
-        server->copy = copy + 1;
-        scenario->roles[copy].server = index + 1;
+    if (partner == CAU_NO_NODE || &scenario->roles[partner] == server) {
+        scn_fail(reader, at, "\"%s\" %s \"%s\", which must be the name of another role",
+                 server->name, relation, name);
+        return 0;
+    }
+    if (!is_single(scenario, server) || !is_single(scenario, &scenario->roles[partner])) {
+        scn_fail(reader, at, "\"%s\" %s \"%s\", so each must be a service with one instance",
+                 server->name, relation, name);
+        return 0;
+    }
+    return partner + 1;
+}
+
+static void link_copy(struct scn_reader *reader, const struct scn_at *at, uint32_t index)
+{
+    struct scenario_role *server = &reader->scenario->roles[index];
+
+    if (*server->takes_over != '\0') {
+        server->copy = find_partner(reader, at, server, "takes over", server->takes_over);
+    }
+    if (server->copy != 0) {
+        reader->scenario->roles[server->copy - 1].server = index + 1;
+    }
+    if (*server->state_copy != '\0') {
+        server->state_holder =
+            find_partner(reader, at, server, "has the state_copy", server->state_copy);
+        reader->scenario->has_state_copies = true;
     }
 }
 
@@ -379,8 +416,6 @@ void scn_check_roles(struct scn_reader *reader, const struct scn_at *at, void *e
         describe_service(reader, at, i, last_on);
     }
     for (uint32_t i = 0; i < scenario->role_count && !reader->failed; i++) {
-        if (*scenario->roles[i].takes_over != '\0') {
-            link_takeover(reader, at, i);
-        }
+        link_copy(reader, at, i);
     }
 }

@@ -30,7 +30,8 @@ struct out {
     struct json_writer line; /* into `text`, for values that always stand on one line */
     const struct scenario *scenario;
     bool redact;
-    bool brief; /* defaults are left out */
+    bool for_study; /* limits on nodes that were not given are left out */
+    bool brief;     /* defaults are left out */
 };
 
 /* Between members: OPEN before the first one. */
@@ -148,6 +149,9 @@ static bool hidden(const struct scn_table *table, const struct scn_row *row, con
         return !when->repeats || when->per != PER_NOTHING;
     case SCN_CHANCE:
         return when->per == PER_NOTHING;
+    case SCN_DIST:
+        return ((const struct scenario_dist *)place)->law == LAW_FIXED &&
+               ((const struct scenario_dist *)place)->a == row->none;
     default:
         return load(row, place) == row->none;
     }
@@ -333,6 +337,12 @@ static void write_policy(struct out *out, const struct cau_options *options)
     if (out->brief && options == base) {
         drop_default_options(out->scenario, &rows);
     }
+    if (out->for_study && options == base) {
+        rows.has[cau_option_find("max_failed_nodes") - cau_option_table] &=
+            options->max_failed_nodes_given;
+        rows.has[cau_option_find("max_lost_nodes") - cau_option_table] &=
+            options->max_lost_nodes_given;
+    }
     write_options(out, options, &rows);
 }
 
@@ -389,7 +399,7 @@ static void write_value(struct out *out, const struct scn_row *row, const void *
     const void *place = (const char *)base + row->offset;
     const void *const *array = place;
     const struct scenario_when *when = place;
-    uint32_t count = *scn_count(row, base);
+    uint32_t count = row->type != SCN_OBJECT ? *scn_count(row, base) : 0; /* else it is a flag */
     char buf[CAU_UNIT_MAX];
     const char *text = text_of(out, row, place, buf);
 
@@ -500,7 +510,7 @@ static void write_rows(struct out *out, const struct scn_table *table, const voi
     for (const struct scn_row *row = table->rows; row < table->rows + table->count; row++) {
         size_t key = out->text.size;
 
-        if (hidden(table, row, base)) {
+        if (hidden(table, row, base) || scn_patroni_lacks_key(out->scenario, table, row->key)) {
             continue;
         }
         cau_text_printf(&out->text, "%s\"%s\": ", key == empty ? OPEN : "," NEXT, row->key);
@@ -601,4 +611,9 @@ char *scenario_write_brief(const struct scenario *scenario)
 char *scenario_write_redacted(const struct scenario *scenario)
 {
     return write_scenario(&(struct out){.scenario = scenario, .redact = true});
+}
+
+char *scenario_write_for_study(const struct scenario *scenario, bool redact)
+{
+    return write_scenario(&(struct out){.scenario = scenario, .redact = redact, .for_study = true});
 }

@@ -14,8 +14,9 @@ static void forget_erased_failures(struct sim_checker *c, const struct sim_world
             continue;
         }
         struct sim_node_truth actual = actual_node(world, node);
-        if (!actual.has_failures &&
-            (actual.mark == CAU_WHY_NONE || actual.mark == CAU_WHY_UNCHECKED) &&
+        /* A mark that names no service is from before the failure, such as one for a late boot. */
+        bool is_stored = actual.mark_service != 0 && actual.mark != CAU_WHY_UNCHECKED;
+        if (!actual.has_failures && !is_stored &&
             !violates_unless(c, RULE_S63, true, EXEMPT_ERASED_FAILURE)) {
             harm->node = 0; /* until it breaks another node */
         }
@@ -44,7 +45,10 @@ static void forget_deleted_services(struct sim_checker *c, const struct sim_worl
     }
     c->nodes[node].failed_services = 0;
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
-        c->harms[u].node = c->harms[u].node == 1 + node ? 0 : c->harms[u].node;
+        struct known_harm *harm = &c->harms[u];
+        if (harm->node == 1 + node || (harm->undone && !harm->by_person)) {
+            harm->node = 0; /* after a rollback it names the last node that was undone */
+        }
     }
 }
 
@@ -204,7 +208,11 @@ static bool is_acquitted_elsewhere(const struct sim_checker *c, const struct sim
                                    uint32_t node, uint32_t update)
 {
     const struct scenario_update *u = &c->scenario->updates[update];
-    bool is_sound = !scenario_update_is_bad(u) && !u->fails_gate && u->impairs == IMPAIRED_NONE;
+    /* Nobody can know that an update breaks a service before a start has failed. */
+    bool is_latent = u->fate == FATE_SUCCEEDS && u->destabilize_count == 0 &&
+                     !c->judge.happened[SIM_START_FAILED];
+    bool is_sound =
+        (is_latent || !scenario_update_is_bad(u)) && !u->fails_gate && u->impairs == IMPAIRED_NONE;
     if (!c->harms[update].undone || c->harms[update].by_person || !is_sound) {
         return false;
     }
@@ -214,6 +222,15 @@ static bool is_acquitted_elsewhere(const struct sim_checker *c, const struct sim
         }
     }
     return false;
+}
+
+/* Returns whether the update has harmed this very node and was never undone. The node then only
+ * finishes or repeats its own installation, and the update neither spreads nor returns
+ * [SPEC 10.2]. */
+static bool has_update_already(const struct sim_checker *c, const struct sim_event *event)
+{
+    const struct known_harm *harm = &c->harms[event->value];
+    return harm->node == 1 + event->node && !harm->undone;
 }
 
 void check_bad_update(struct sim_checker *c, const struct sim_world *world,
@@ -242,7 +259,8 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     } else if (is_acquitted_elsewhere(c, world, event->node, event->value)) {
         c->harms[event->value] = (struct known_harm){
             .installer = 1 + event->coordinator, .was_suspect = c->harms[event->value].was_suspect};
-    } else if (violates_unless(c, RULE_S62,
+    } else if (!has_update_already(c, event) &&
+               violates_unless(c, RULE_S62,
                                is_known_to(c, event->coordinator, event->value) &&
                                    c->coordinators[event->coordinator].epoch >= c->epoch,
                                exempt_if_earlier(c, event->value))) {
@@ -486,9 +504,10 @@ void check_rollback_followed(struct sim_checker *c, const struct sim_outcome *ou
                          cau_guid_equal(harm->run, update->run) &&
                          update->why == CAU_WHY_SERVICE_FAILED &&
                          !(update->notes & CAU_NOTE_LAGGING_PROMOTED);
-            /* With an on_fail of `fence` the broken node is down, which makes none due [SPEC 10.7].
-             */
-            found = found && c->nodes[harm->node - 1].lost_at == 0;
+            /* With an on_fail of `fence` the broken node is down or unclean, which makes none due
+             * [SPEC 10.7]. */
+            found = found && c->nodes[harm->node - 1].lost_at == 0 &&
+                    !c->judged[harm->node - 1].holds[FACT_UNFENCED];
             if (violates(c, RULE_S76, found && !outcome->coordinators[i].started)) {
                 checker_violation(c, outcome->end, "S76: no rollback follows the bad update %s",
                                   c->scenario->updates[u].id);

@@ -87,8 +87,10 @@ void check_no_daemon_broken(struct sim_checker *c, const struct cau_record *resu
 
 void check_daemon_record(struct sim_checker *c, const struct cau_record *record)
 {
-    if (record->why != CAU_WHY_DAEMON_FAILED || record->state == CAU_NODE_CANCELED) {
-        return; /* a canceled node has the reason of the run */
+    bool is_cut_short = cau_final(record->state) && !record->transient &&
+                        (record->state == CAU_NODE_CANCELED || !c->turns[record->node].had_error);
+    if (record->why != CAU_WHY_DAEMON_FAILED || is_cut_short) {
+        return; /* a node whose turn the stop has ended has the reason of the run */
     }
     bool waits =
         !record->transient && !cau_final(record->state) && !c->turns[record->node].had_error;

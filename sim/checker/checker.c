@@ -9,16 +9,36 @@
 #include <stdlib.h>
 #include <string.h>
 
+bool sim_checker_names_harm(const char *message)
+{
+    static const char *const labels[] = {
+#define RULE(number, summary)
+#define HARM(number, summary) #number ":",
+#include "sim/checker/rules.def"
+#undef RULE
+    };
+    for (size_t i = 0; i < sizeof labels / sizeof *labels; i++) {
+        if (strstr(message, labels[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void checker_violation(struct sim_checker *c, sim_nsec at, const char *format, ...)
 {
-    if (c->violations++ > 0) {
-        return;
-    }
-    int used = snprintf(c->first, sizeof c->first, "at %.3f s: ", (double)at / 1e9);
+    char message[sizeof c->first];
+    int used = snprintf(message, sizeof message, "at %.3f s: ", (double)at / 1e9);
     va_list args;
     va_start(args, format);
-    vsnprintf(c->first + used, sizeof c->first - (size_t)used, format, args);
+    vsnprintf(message + used, sizeof message - (size_t)used, format, args);
     va_end(args);
+    if (c->violations++ == 0) {
+        memcpy(c->first, message, sizeof message);
+    }
+    if (c->first_harm[0] == '\0' && sim_checker_names_harm(message)) {
+        memcpy(c->first_harm, message, sizeof message);
+    }
 }
 
 bool checker_reaches_a_node(const struct sim_checker *c, const struct sim_world *world,
@@ -264,6 +284,7 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
         c->refused |= refuses_somebody(scenario, n);
         c->nodes[n].up_at = c->nodes[n].installed_at = c->nodes[n].stack_stopped_at = LONG_AGO;
         c->nodes[n].stack_started_at = c->nodes[n].ineligible_at = LONG_AGO;
+        c->nodes[n].inhibited_at = c->nodes[n].standby_ended_at = LONG_AGO;
         c->has_impairments |=
             scenario->nodes[n].impaired != IMPAIRED_NONE || scenario->nodes[n].eligible_after > 0;
     }
@@ -390,6 +411,11 @@ uint32_t sim_checker_violations(const struct sim_checker *c)
 const char *sim_checker_first(const struct sim_checker *c)
 {
     return c->first;
+}
+
+const char *sim_checker_first_harm(const struct sim_checker *c)
+{
+    return c->first_harm;
 }
 
 const struct sim_checker_counts *sim_checker_counts(const struct sim_checker *c)

@@ -55,6 +55,10 @@ void sim_checker_end(struct sim_checker *checker, const struct sim_outcome *outc
 uint32_t sim_checker_violations(const struct sim_checker *checker);
 const char *sim_checker_first(const struct sim_checker *checker);
 
+/* The same for the rules about harm (rules.def), and whether a message names such a rule. */
+const char *sim_checker_first_harm(const struct sim_checker *checker);
+bool sim_checker_names_harm(const char *message);
+
 const struct sim_checker_counts *sim_checker_counts(const struct sim_checker *checker);
 
 /* Has the run been free of faults for so long that its state can have a digest? */

@@ -88,7 +88,7 @@ static void on_installed(struct sim_checker *c, const struct sim_world *world,
         c->scenario->updates[event->value].impairs == IMPAIRED_DAEMON;
     c->nodes[event->node].install_failed |= event->code != CAU_UPDATE_SUCCEEDED;
     if (event->code == CAU_UPDATE_SUCCEEDED &&
-        c->scenario->coordinators[event->coordinator].automatic) {
+        c->scenario->coordinators[event->coordinator].options.policy.rollback) {
         c->nodes[event->node].undone_by = 1 + event->coordinator;
     }
 }
@@ -110,6 +110,14 @@ static void on_feature_set(struct sim_checker *c, const struct sim_world *world,
     c->feature_set_changed = true;
 }
 
+/* The store is back at an older write, because the nodes that have the later ones are gone. */
+static void note_lost_progress(struct sim_checker *c, sim_nsec written_at)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        c->turns[n].progress_lost |= c->turns[n].worked && c->turns[n].worked_at > written_at;
+    }
+}
+
 static void on_lock_changed(struct sim_checker *c, const struct sim_world *world,
                             const struct sim_event *event)
 {
@@ -122,7 +130,11 @@ static void on_lock_changed(struct sim_checker *c, const struct sim_world *world
         if (state->has_run && cau_guid_equal(state->orchestrator, event->owner) &&
             sim_world_lock(world, &lock)) {
             /* By its stamp: a write shows again when quorum returns, however old it is. */
-            state->written_at = checker_time(c, i, lock.stamp);
+            sim_nsec written_at = checker_time(c, i, lock.stamp);
+            if (written_at < state->written_at) {
+                note_lost_progress(c, written_at);
+            }
+            state->written_at = written_at;
             if (c->held_at == SIM_NEVER && event->code == CAU_LOCK_HELD && state->alive &&
                 i == c->run.holder && state->epoch == event->epoch &&
                 state->written_at > event->at - c->in_flight) {
@@ -196,6 +208,13 @@ static void on_incident(struct sim_checker *c, const struct sim_world *world,
     c->nodes[event->node].incident_at = event->at;
     c->any_failed_migration |= event->kind == SIM_MIGRATION_FAILED;
     c->any_failed_monitor |= sim_event_is_counted_failure(event->kind);
+}
+
+static void on_stalled(struct sim_checker *c, const struct sim_world *world,
+                       const struct sim_event *event)
+{
+    (void)world;
+    c->nodes[event->node].stalled_at = event->at;
 }
 
 static void on_standby_ended(struct sim_checker *c, const struct sim_world *world,
@@ -273,6 +292,8 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
     [SIM_SUSPENDED] = check_suspend,
     [SIM_RESUMED] = on_resumed,
     [SIM_RESTARTING] = on_restarting,
+    [SIM_INHIBITED] = checker_on_inhibitor,
+    [SIM_UNINHIBITED] = checker_on_inhibitor,
     [SIM_STACK_STOPPED] = on_stack_stopped,
     [SIM_STACK_STARTED] = on_stack_started,
     [SIM_ACCEPTED] = on_accepted,
@@ -312,6 +333,7 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
     [SIM_MIGRATION_FAILED] = on_incident,
     [SIM_BANNED] = on_incident,
     [SIM_UNBANNED] = on_incident,
+    [SIM_REPLICATION_STALLED] = on_stalled,
     [SIM_FEATURE_SET] = on_feature_set,
 };
 
@@ -373,8 +395,8 @@ static void on_node_result(struct sim_checker *c, uint32_t coordinator,
     }
     failed &= record->why != CAU_WHY_OLD_KERNEL;
     if (policy_of(c, coordinator)->rollback) {
-        failed &= record->why != CAU_WHY_OFFLINE_AT_START && record->why != CAU_WHY_STILL_BROKEN &&
-                  record->why != CAU_WHY_ROLLBACK_REFUSED;
+        failed &= !cau_why_is_absence_at_start(record->why) &&
+                  record->why != CAU_WHY_STILL_BROKEN && record->why != CAU_WHY_ROLLBACK_REFUSED;
     }
     c->nodes[record->node].has_result = true;
     result->count += !record->revised;

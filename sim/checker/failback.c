@@ -35,13 +35,11 @@ void check_resume_request(struct sim_checker *c, const struct sim_world *world,
     bool may_defer = wanted == CAU_FAILBACK_KEEP_PROMOTED ||
                      (wanted == CAU_FAILBACK_IMMEDIATE && c->has_replicas) ||
                      checker_has_unfinished_update(c, world, op->node);
-    bool only_releases = op->mode == CAU_FAILBACK_LATER && op->request->hold == CAU_HOLD_RELEASE;
     if (op->mode == CAU_FAILBACK_KEEP_PROMOTED) {
         attempt->failed_before_failback = attempt->retryable_error || attempt->other_error;
     }
     bool called_off = op->mode == CAU_FAILBACK_NONE && c->any_failed_migration;
-    if (violates(c, RULE_S39,
-                 op->mode != wanted && !called_off && !(may_defer && withheld) && !only_releases)) {
+    if (violates(c, RULE_S39, op->mode != wanted && !called_off && !(may_defer && withheld))) {
         checker_violation(c, op->at, "S39: %s is resumed with another failback_mode",
                           node_name(c, op->node));
     }

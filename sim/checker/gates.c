@@ -99,9 +99,28 @@ static void forget_unsaved_canaries(struct sim_checker *c)
     }
 }
 
-/* A node is about to be worked on for the first time. */
+static void check_no_canary_missing(struct sim_checker *c, const struct sim_world *world,
+                                    const struct sim_event *event)
+{
+    for (uint32_t n = 0; c->run.lockings == 1 && n < c->scenario->node_count; n++) {
+        const struct turn_state *turn = &c->turns[n];
+        const struct node_history *node = &c->nodes[n];
+        bool is_reported =
+            cau_why_is_late_return(turn->why) || cau_reason_has(turn->why, CAU_REASON_NODE_DOWN);
+        bool is_down = (node->restarting && !actual_node(world, n).running) ||
+                       node->lost_at > MAX(node->up_at, 0);
+        bool left_turn = turn->state == CAU_NODE_WAITING || (turn->finished && !turn->succeeded);
+        if (turn->canary && left_turn && turn->since < event->sent_at &&
+            violates(c, RULE_S25, is_reported && is_down && turn->status_at < event->sent_at)) {
+            checker_violation(c, event->at, "S25: work on %s begins while the canary %s is missing",
+                              node_name(c, event->node), node_name(c, n));
+        }
+    }
+}
 
-void check_canaries(struct sim_checker *c, const struct sim_event *event)
+/* A node is about to be worked on for the first time. */
+void check_canaries(struct sim_checker *c, const struct sim_world *world,
+                    const struct sim_event *event)
 {
     const struct cau_policy *policy = policy_of(c, event->coordinator);
     const char *name = node_name(c, event->node);
@@ -109,6 +128,9 @@ void check_canaries(struct sim_checker *c, const struct sim_event *event)
     uint32_t canaries = canary_count(c, policy);
     if (canaries > 0 && c->run.worked == canaries) {
         forget_unsaved_canaries(c);
+    }
+    if (c->run.worked < canaries) {
+        check_no_canary_missing(c, world, event);
     }
     c->turns[event->node].canary = c->run.worked < canaries;
 
@@ -173,9 +195,9 @@ void check_gate_request(struct sim_checker *c, const struct sim_world *world,
     attempt->excused_gates = c->nodes[op->node].was_marked ? op->request->excused : 0;
     if (op->mode != 0) {
         sim_nsec last = attempt->gate_answered_at;
+        bool recovers = turn->why == CAU_WHY_OBSERVING || turn->why == CAU_WHY_SERVICE_RECOVERING;
         bool was_in_doubt = c->nodes[op->node].ineligible_at > turn->worked_at ||
-                            c->nodes[op->node].standby_ended_at >= last ||
-                            (turn->why == CAU_WHY_OBSERVING && c->nodes[op->node].incident_at != 0);
+                            c->nodes[op->node].standby_ended_at >= last || recovers;
         if (last != 0 && !was_in_doubt && c->turns[op->node].canary &&
             turn->why != CAU_WHY_MARKED &&
             violates_unless(c, RULE_S25, op->at > last + GATE_INTERVAL + MS,

@@ -130,7 +130,7 @@ void idle_windows_record(struct sim_checker *c, const struct cau_record *record)
     on_status(c, record);
     if (record->why == CAU_WHY_WINDOW_CLOSED && c->judge.locked_at != SIM_NEVER) {
         on_rest(c);
-    } else if (record->why == CAU_WHY_NOT_NOW || record->why == CAU_WHY_GATE_CLOSED) {
+    } else if (checker_is_postponement(record->why)) {
         c->judge.idle_window = false; /* S20 bounds those */
     }
 }

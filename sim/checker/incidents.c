@@ -1,5 +1,5 @@
 /* Rules about failovers, failures that Pacemaker repairs, and an administrator's changes: S73, S74,
- * S77, S78, S85, S86 and S92 [SPEC 9.12, 9.17 to 9.19, 9.23, 11.5]. They are part of the judge,
+ * S77, S78, S85, S86 and S92 [SPEC 9.17 to 9.19, 9.23, 11.5]. They are part of the judge,
  * which keeps the world. */
 #include "core/driver/words.h"
 #include "sim/checker/services.h"

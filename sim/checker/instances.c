@@ -10,6 +10,13 @@ bool checker_returned_undisturbed(const struct sim_checker *c, uint32_t node)
            MAX(c->last_fault, c->last_loss) < turn->worked_at && !c->quorum_was_lost;
 }
 
+/* Returns whether the node's replication stalled too late for its last resume to be held back. */
+static bool stalled_after_resume(const struct sim_checker *c, uint32_t node)
+{
+    return c->nodes[node].stalled_at != 0 &&
+           c->nodes[node].stalled_at > c->turns[node].resumed_at - checker_slack(c);
+}
+
 /* A service has lost its primary on a node that is in service. */
 static void check_demotion(struct sim_checker *c, const struct sim_world *world,
                            const struct sim_event *event)
@@ -17,9 +24,10 @@ static void check_demotion(struct sim_checker *c, const struct sim_world *world,
     const struct scenario_service *service = &c->scenario->services[event->value];
     const struct cau_policy *policy = &run_options(c)->policy;
     uint32_t lagging = CAU_NO_NODE;
-    bool outranked = false; /* a hold prevents no other cause */
+    bool outranked = false; /* other causes are faults */
     bool reads_old_turn = false;
-    if (policy->recover_limit_ms == 0 || policy->pause == CAU_PAUSE_NO_DRAIN) {
+    if (policy->recover_limit_ms == 0 || policy->pause == CAU_PAUSE_NO_DRAIN ||
+        service->protection == 0) { /* without data, there is nothing to catch up with */
         return;
     }
     for (uint32_t i = 0; i < service->role_count; i++) {
@@ -29,12 +37,18 @@ static void check_demotion(struct sim_checker *c, const struct sim_world *world,
         if (role.state != SIM_ROLE_RUNNING || role.node == event->node) {
             continue;
         }
-        if (role.in_sync && policy->failback == CAU_FAILBACK_IMMEDIATE &&
-            actual_node(world, role.node).roles_away > 0) {
+        if (c->nodes[role.node].incident_at != 0) {
+            return; /* a ban or a failure has restarted this replica, which may outrank */
+        }
+        bool fails_back = role.goes_home || (policy->failback == CAU_FAILBACK_IMMEDIATE &&
+                                             actual_node(world, role.node).roles_away > 0);
+        if (role.in_sync && fails_back) {
             return; /* the failback to a replica that has caught up */
         }
         if (!role.in_sync && c->scenario->roles[service->roles[i]].probed) {
-            lagging = checker_returned_undisturbed(c, role.node) ? role.node : lagging;
+            bool is_known =
+                checker_returned_undisturbed(c, role.node) && !stalled_after_resume(c, role.node);
+            lagging = is_known ? role.node : lagging;
             reads_old_turn |= c->turns[role.node].finished;
         }
     }

@@ -160,8 +160,11 @@ static void check_none_crashed(struct sim_checker *c, const struct sim_event *ev
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         const struct judged_node *judged = &c->judged[n];
         sim_nsec crashed_at = judged->run.crashed_at;
+        /* The deadline of a node that was cut off counts from then, and not from its fencing. */
+        sim_nsec left_at = c->split_at > 0 ? MIN(c->split_at, crashed_at) : crashed_at;
         bool is_awaited = judged->holds[FACT_DOWN] && judged->since[FACT_DOWN] == crashed_at &&
-                          (event->at - crashed_at) / MS < policy->reboot_timeout_ms;
+                          (event->at - left_at) / MS < policy->reboot_timeout_ms &&
+                          result_of(c, c->run.holder, n)->overdue_at == 0;
         if (violates(c, RULE_S68, is_awaited && judge_is_known(c, crashed_at, event->sent_at))) {
             checker_violation(c, event->at, "S68: %s installs although the updated %s has crashed",
                               node_name(c, event->node), node_name(c, n));

@@ -237,6 +237,7 @@ static void on_request(struct sim_checker *c, const struct sim_world *world,
         break;
     case CAU_ACT_RESTART:
         check_restart_request(c, op);
+        check_restart_not_inhibited(c, op);
         break;
     case CAU_ACT_RESUME:
         check_resume_request(c, world, op);
@@ -253,7 +254,8 @@ static void on_request(struct sim_checker *c, const struct sim_world *world,
 void checker_operation(struct sim_checker *c, const struct sim_world *world,
                        const struct sim_operation *op)
 {
-    if (op->coordinator != c->run.holder || !c->coordinators[op->coordinator].has_run) {
+    if (op->coordinator != c->run.holder || !c->coordinators[op->coordinator].has_run ||
+        op->kind == CAU_ACT_BAN) { /* a ban is no part of a node's turn; S103 judges its effect */
         return;
     }
     if (op->request != NULL) {

@@ -44,6 +44,8 @@ static void on_error(struct sim_checker *c, const struct cau_record *error)
     } else if (is_unrecovered && violates(c, RULE_S87, is_barred)) {
         checker_violation(c, c->now, "S87: %s is blamed for a service that may not start",
                           node_name(c, error->node));
+    } else if (is_unrecovered) { /* an earlier obstacle has ended, and does not excuse this */
+        run->false_blame = CAU_WHY_NONE;
     } else if (error->why == CAU_WHY_GATE_TIMEOUT && run->changed) {
         run->false_blame = is_barred ? CAU_WHY_GATE_TIMEOUT : CAU_WHY_NONE;
     } else if (error->why == CAU_WHY_QUORUM_LOST && error->state == CAU_NODE_RESUMING) {

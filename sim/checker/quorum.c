@@ -71,9 +71,7 @@ void check_quorum(struct sim_checker *c, const struct sim_world *world,
 void check_drained(struct sim_checker *c, const struct sim_world *world,
                    const struct sim_event *event, const char *action)
 {
-    struct sim_node_truth actual;
-    sim_world_node(world, event->node, &actual);
-    if (actual.standby == CAU_STANDBY_NO) {
+    if (is_known_in_service(c, world, event)) {
         checker_violation(c, event->at, "S2: %s of %s, which is still in service", action,
                           node_name(c, event->node));
     }

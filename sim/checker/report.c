@@ -2,7 +2,7 @@
  * its claims about a node are checked at the next event. */
 #include "sim/checker/state.h"
 
-/* A manual rollback that takes over an automatic one accepts the nodes that are already undone,
+/* A rollback that takes over a partial or automatic one accepts the nodes that are already undone,
  * with the updates that were kept there [SPEC 10.7]. */
 static bool was_kept_by_predecessor(const struct sim_checker *c, const struct sim_world *world,
                                     uint32_t node, uint32_t update)
@@ -138,7 +138,10 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
         check_admission_wait(c, world, node);
     }
     bool installed = turn->worked && c->nodes[node].installed_at > c->run.began_at;
-    if (turn->claim.status == CAU_STATUS_CANCELED && violates(c, RULE_S30, installed)) {
+    if (turn->claim.status == CAU_STATUS_CANCELED &&
+        violates_unless(
+            c, RULE_S30, installed,
+            exempt_if(turn->progress_lost && c->run.lockings > 1, EXEMPT_LOST_PROGRESS))) {
         checker_violation(c, turn->claim.at,
                           "S30: %s is Canceled although an installation ran on it",
                           node_name(c, node));

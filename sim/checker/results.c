@@ -9,6 +9,7 @@ void check_error(struct sim_checker *c, const struct cau_record *record)
     switch (record->why) {
     case CAU_WHY_SCAN_FAILED:
     case CAU_WHY_STAGE_FAILED:
+    case CAU_WHY_STAGE_TIMEOUT:
     case CAU_WHY_PRE_SCRIPT_FAILED:
     case CAU_WHY_POST_SCRIPT_FAILED:
     case CAU_WHY_INSTALL_FAILED:
@@ -36,7 +37,8 @@ void check_error(struct sim_checker *c, const struct cau_record *record)
     }
     c->run.lost_nodes += cau_why_is_late_return(record->why) ||
                          record->why == CAU_WHY_NODE_CRASHED ||
-                         (record->why == CAU_WHY_NODE_LOST && c->turns[record->node].worked);
+                         (record->why == CAU_WHY_NODE_LOST &&
+                          (c->turns[record->node].worked || c->turns[record->node].had_turn));
 }
 
 /* A node's result is decided. Only the run's result shows whether a stop prevented a retry. */
@@ -118,6 +120,7 @@ static bool ends_wrongly(const struct sim_checker *c, const struct cau_record *r
     case CAU_WHY_CANNOT_HOST:
     case CAU_WHY_FENCING_FAILED:
     case CAU_WHY_QDEVICE_NOT_VOTING:
+    case CAU_WHY_LINK_LOST:
     case CAU_WHY_UNIT_INACTIVE:
     case CAU_WHY_SECOND_COPY:
     case CAU_WHY_SERVICE_NOT_RECOVERED:

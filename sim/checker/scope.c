@@ -65,9 +65,7 @@ void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
     }
     if (event->code == CAU_ACT_INSTALL && !c->nodes[event->node].suspended &&
         !checker_installs_live(c, event->coordinator)) {
-        struct sim_node_truth actual;
-        sim_world_node(world, event->node, &actual);
-        if (violates(c, RULE_S26, actual.standby == CAU_STANDBY_NO)) {
+        if (violates(c, RULE_S26, is_known_in_service(c, world, event))) {
             checker_violation(c, event->at, "S26: Install on %s, which is still in service", name);
         }
     }

@@ -27,13 +27,16 @@ struct node_history {
     bool suspended;
     bool was_marked;       /* when the lock was last taken */
     bool has_result;       /* since it was suspended */
-    bool restarting;       /* by a run, and not yet back in the cluster */
+    bool restarting;       /* by a run, and neither lost nor shut out since */
     bool doubtful;         /* that restart had the benefit of the doubt [SPEC 5.8] */
     bool stack_stopped;    /* for an installation */
     bool was_switched_off; /* at lost_at, in an orderly way */
     bool install_failed;   /* or was canceled: the risk that the last old member has to take */
     bool daemon_harmed;    /* it has got an update that breaks a daemon */
-    uint32_t undone_by;    /* 1 + the last automatic rollback that has undone an update, or 0 */
+    bool was_inhibited;
+    uint32_t inhibitors;   /* how many are held now */
+    sim_nsec inhibited_at; /* when the first of those was taken */
+    uint32_t undone_by;    /* 1 + the last rollback that has undone an update, or 0 */
     sim_nsec restarted_at, stack_stopped_at, stack_started_at;
     sim_nsec up_at, installed_at; /* last booted, last installed */
     sim_nsec got_new_at;          /* it last installed a new update, not a suspect */
@@ -42,6 +45,7 @@ struct node_history {
     sim_nsec ineligible_at;       /* by a fault */
     sim_nsec standby_ended_at;    /* an administrator's */
     sim_nsec incident_at;         /* a monitor failed on it, or a ban began or ended */
+    sim_nsec stalled_at;          /* its replication last stalled, or 0 */
     uint64_t failed_services;     /* that runs have reported of it; bits by index */
     sim_nsec lost_at;             /* last went down by nobody's order */
 };
@@ -149,6 +153,7 @@ struct turn_state {
     sim_nsec suspending_at;        /* it was first about to be drained, or 0 */
     bool held_up;                  /* it has reported a reason for waiting */
     bool prepared;                 /* scanned without an error before its turn */
+    bool progress_lost;            /* the store has gone back to before the last work on it */
     bool return_unsaved;           /* a predecessor undid its drain, but did not save that */
     bool had_turn;
     bool had_primary;    /* before the run */
@@ -247,6 +252,8 @@ struct judged_node {
         bool lags, promoted, lost_writes;
         bool primary_was_unclean; /* when it caught up */
         bool drained;             /* by the current run, and it has not caught up since */
+        bool drained_as_replica;  /* likewise, beside a primary, by any run that writes bans */
+        bool awaits_successor;    /* it was drained as a primary, and no other is promoted yet */
     } copy;                       /* its replica */
     struct judged_run {
         sim_nsec crashed_at;  /* first, after the run had changed and returned it; or SIM_NEVER */
@@ -346,6 +353,7 @@ struct sim_checker {
     uint32_t cuts;       /* routes that are cut, */
     uint32_t splits;     /* and those of them that are between nodes */
     uint32_t partitions; /* those that are between sites */
+    bool any_inhibitor;
     bool any_marked, any_failed_migration, any_failed_monitor, any_undone, saw_two, quorum_was_lost;
 
     bool lossy;    /* messages get lost by chance */
@@ -354,7 +362,7 @@ struct sim_checker {
     bool feature_set_changed, has_replicas, has_clones, has_impairments;
     uint32_t look_backs; /* see sim_checker_look_backs; the digest ends before this */
     struct sim_checker_counts counts;
-    char first[256];
+    char first[256], first_harm[256];
 };
 
 /* Counts one application of a rule, and returns whether a violation has to be reported. */
@@ -386,7 +394,7 @@ static inline uint32_t canary_count(const struct sim_checker *c, const struct ca
     return policy->canary == CAU_CANARY_AUTO ? c->run.auto_canaries : policy->canary;
 }
 
-/* Counts a violation; only the first one is formatted. */
+/* Counts a violation. Its message begins with the number of the rule and a colon. */
 __attribute__((cold, format(printf, 3, 4))) void
 checker_violation(struct sim_checker *c, sim_nsec at, const char *format, ...);
 
@@ -450,6 +458,10 @@ void check_lock_note(struct sim_checker *c, const struct sim_outcome *outcome);
 /* windows.c */
 void check_start_time(struct sim_checker *c, const struct sim_event *event, cau_msec sent);
 void check_last_begin(struct sim_checker *c, const struct cau_record *record);
+void checker_on_inhibitor(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *event);
+void check_restart_not_inhibited(struct sim_checker *c, const struct sim_operation *op);
+void check_failed_for_inhibitor(struct sim_checker *c, uint32_t node);
 void check_last_try(struct sim_checker *c, uint32_t node, bool rests);
 void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record);
 
@@ -468,7 +480,8 @@ const char *checker_skipped_step(const struct sim_checker *c, const struct sim_w
                                  uint32_t node, sim_nsec at);
 void checker_note_skipped_step(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 void check_skipped_at_end(struct sim_checker *c, const struct sim_outcome *outcome);
-void check_canaries(struct sim_checker *c, const struct sim_event *event);
+void check_canaries(struct sim_checker *c, const struct sim_world *world,
+                    const struct sim_event *event);
 
 /* scope.c */
 void check_all_online(struct sim_checker *c, const struct sim_world *world, sim_nsec at);
@@ -608,6 +621,7 @@ void checker_cluster_record(struct sim_checker *c, uint32_t coordinator,
 /* turns.c */
 void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *event);
+bool checker_is_postponement(uint8_t why);
 bool checker_is_held_by_guard(uint8_t why);
 void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
                          const struct cau_record *record);
@@ -694,6 +708,15 @@ static inline sim_nsec checker_stable_since(const struct sim_checker *c)
 static inline enum sim_exemption exempt_if_undetected(const struct sim_checker *c, sim_nsec at)
 {
     return exempt_if(at < c->last_loss + checker_slack(c), EXEMPT_UNDETECTED_LOSS);
+}
+
+/* Returns whether the node is in service, and was so before the coordinator's last snapshot. An
+ * administrator can end a standby while an order is on its way. */
+static inline bool is_known_in_service(const struct sim_checker *c, const struct sim_world *world,
+                                       const struct sim_event *event)
+{
+    return actual_node(world, event->node).standby == CAU_STANDBY_NO &&
+           c->nodes[event->node].standby_ended_at <= event->at - c->in_flight;
 }
 
 static inline enum sim_exemption exempt_if_fault_since(const struct sim_checker *c, sim_nsec since)

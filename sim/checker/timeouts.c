@@ -40,6 +40,10 @@ static cau_msec state_limit(const struct sim_checker *c, struct cau_policy polic
         guard_wait =
             cau_msec_add(guard_wait, CAU_LOCK_EXPIRY_MS); /* the barrier repeats its write */
     }
+    if (c->any_inhibitor && (state == CAU_NODE_WAITING || state == CAU_NODE_RESTARTING)) {
+        guard_wait = cau_msec_add(guard_wait, p->not_now_limit_ms); /* [SPEC 2.16] */
+    }
+    cau_msec recovery_wait = p->recover_limit_ms > 0 ? p->recover_limit_ms : p->resume_limit_ms;
     bool may_rest =
         options->window_count > 0 || c->scenario->coordinators[c->run.holder].node != CAU_NO_NODE;
     switch (state) {
@@ -50,7 +54,7 @@ static cau_msec state_limit(const struct sim_checker *c, struct cau_policy polic
                             p->soak_ms + (c->any_marked ? OBSERVATION_MS : 0));
     case CAU_NODE_RESUMING: /* an installer, then the resume and the failback, each with 9.4 */
         return cau_msec_add(p->install_limit_ms,
-                            times(2, cau_msec_add(p->resume_limit_ms, p->recover_limit_ms)));
+                            times(2, cau_msec_add(p->resume_limit_ms, recovery_wait)));
     case CAU_NODE_SCANNING:
         /* It is repeated when a try begins, and when that is empty [SPEC 10.9]. */
         return (c->any_marked && p->auto_rollback ? 3 : 1) * plugins * p->scan_limit_ms;
@@ -166,6 +170,11 @@ void checker_leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
                           cau_word(&cau_words_node_state, turn->state),
                           (long long)((c->now - turn->since) / MS / 1000));
     }
+    if (turn->state == CAU_NODE_RESTARTING &&
+        result_of(c, c->run.holder, node)->overdue_at == c->now &&
+        violates(c, RULE_L5, next == CAU_NODE_WAITING)) {
+        checker_violation(c, c->now, "L5: %s is lost, but is waited for again", node_name(c, node));
+    }
     if (is_busy(turn->state) && !is_busy(next) && turn->state > CAU_NODE_SUSPENDING) {
         checker_restart_storage_waits(c, node);
     }
@@ -247,6 +256,15 @@ void check_timeout_error(struct sim_checker *c, const struct cau_record *record)
     }
 }
 
+/* Returns for how long the run can have known the node to be down, at most [SPEC 5.11]. */
+static sim_nsec time_away(const struct sim_checker *c, uint32_t node)
+{
+    const struct turn_state *turn = &c->turns[node];
+    const struct scenario_coordinator *holder = &c->scenario->coordinators[c->run.holder];
+    sim_nsec first_view = holder->resumes ? 0 : holder->start;
+    return c->now - (turn->worked ? turn->worked_at - c->in_flight : first_view);
+}
+
 /* The node has failed without ever having a turn. */
 void check_admission_wait(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
@@ -254,8 +272,8 @@ void check_admission_wait(struct sim_checker *c, const struct sim_world *world, 
     const struct cau_policy *policy = policy_of(c, claim->coordinator);
     if (claim->why == CAU_WHY_NODE_UNREACHABLE || claim->why == CAU_WHY_NODE_NOT_MEMBER ||
         claim->why == CAU_WHY_FENCED) {
-        check_waited(c, node, c->turns[node].waited, policy->reboot_timeout_ms,
-                     "reboot_timeout_minutes", EXEMPT_NONE);
+        check_waited(c, node, MAX(c->turns[node].waited, time_away(c, node)),
+                     policy->reboot_timeout_ms, "reboot_timeout_minutes", EXEMPT_NONE);
     } else if (claim->why == CAU_WHY_QUORUM_WOULD_BE_LOST || claim->why == CAU_WHY_NOT_QUORATE) {
         bool may_help = claim->why == CAU_WHY_NOT_QUORATE;
         for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -263,7 +281,11 @@ void check_admission_wait(struct sim_checker *c, const struct sim_world *world, 
             bool lost = c->nodes[n].lost_at > c->nodes[n].up_at &&
                         c->nodes[n].lost_at <= c->turns[node].finished_at &&
                         (c->nodes[n].lost_at > 0 || !c->scenario->nodes[n].online);
-            may_help |= n != node && !other.running && lost && c->scenario->nodes[n].votes > 0 &&
+            bool is_given_up = (c->turns[n].worked || c->turns[n].had_turn) &&
+                               c->turns[n].finished &&
+                               time_away(c, n) / MS + 2 >= policy->reboot_timeout_ms;
+            may_help |= n != node && !is_given_up && !other.running && lost &&
+                        c->scenario->nodes[n].votes > 0 &&
                         other.feature_set >= actual_node(world, node).feature_set;
         }
         check_waited(c, node, c->turns[node].waited, policy->quorum_wait_ms, "quorum_wait_minutes",

@@ -31,7 +31,7 @@ static void on_work(struct sim_checker *c, const struct sim_world *world,
         sim_world_node(world, event->node, &actual);
         turn->unheard |= actual.restart_needed;
         check_none_skipped(c, event->sent_at, event->at);
-        check_canaries(c, event);
+        check_canaries(c, world, event);
         c->run.worked++;
     }
     if (event->code == CAU_ACT_RESTART) {
@@ -62,9 +62,14 @@ void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
+bool checker_is_postponement(uint8_t why)
+{
+    return why == CAU_WHY_NOT_NOW || why == CAU_WHY_GATE_CLOSED || why == CAU_WHY_INHIBITED;
+}
+
 static bool is_not_now(uint8_t why)
 {
-    return why == CAU_WHY_NOT_NOW || why == CAU_WHY_GATE_CLOSED || why == CAU_WHY_GATE_TIMEOUT;
+    return checker_is_postponement(why) || why == CAU_WHY_GATE_TIMEOUT;
 }
 
 static bool is_question(uint8_t state)
@@ -78,13 +83,20 @@ static void note_questions(struct sim_checker *c, const struct cau_record *recor
 {
     struct turn_state *turn = &c->turns[record->node];
     bool result = record->type == CAU_REC_NODE_RESULT;
-    if (is_question(turn->state)) {
+    if (result && record->why == CAU_WHY_INHIBITED) {
+        check_failed_for_inhibitor(c, record->node);
+    }
+    /* Before the drain, each record of an inhibitor is a question with its answer. */
+    bool inhibited = record->why == CAU_WHY_INHIBITED && turn->state <= CAU_NODE_PRE_SCRIPT &&
+                     (result || record->state <= CAU_NODE_PRE_SCRIPT);
+    bool not_now = is_not_now(record->why) && (record->why != CAU_WHY_INHIBITED || inhibited);
+    if (is_question(turn->state) || inhibited) {
         turn->answered = record->at;
     }
-    if (!result && is_question(record->state)) {
+    if (!result && (is_question(record->state) || inhibited)) {
         turn->first_asked = cau_msec_min(turn->first_asked, record->at);
     }
-    if (result ? is_not_now(record->why) && record->status != CAU_STATUS_CANCELED
+    if (result ? not_now && record->status != CAU_STATUS_CANCELED
                : record->why == CAU_WHY_WINDOW_CLOSED && is_not_now(turn->why)) {
         check_last_try(c, record->node, !result);
     }
@@ -256,7 +268,8 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
             0; /* the gates are not asked meanwhile [SPEC 11.1, 11.3] */
     }
     if (record->state == turn->state || record->transient || is_notice) {
-        turn->in_doubt |= record->transient && record->why == CAU_WHY_SUSPEND_FAILED;
+        turn->in_doubt |= record->transient && (record->why == CAU_WHY_SUSPEND_FAILED ||
+                                                record->why == CAU_WHY_STANDBY_ENDED);
         return;
     }
     on_state_change(c, record);

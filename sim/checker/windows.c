@@ -1,4 +1,4 @@
-/* Rules about maintenance windows, begin_until and "not now": S20 to S22. */
+/* Rules about maintenance windows, begin_until and "not now": S20 to S22, and S110. */
 #include "core/cli/calendar.h"
 #include "sim/checker/state.h"
 
@@ -99,6 +99,18 @@ static bool had_no_time_after(const struct sim_checker *c, uint32_t node, uint32
     return !fits_window(c, c->run.holder, end, turn_length(c, c->run.holder, node) + LAST_TRY_MS);
 }
 
+/* No node is asked again while another has unfinished packages and waits for its retry
+ * [SPEC 10.1]. */
+static bool waits_for_unfinished(const struct sim_checker *c, uint32_t node)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (n != node && c->turns[n].had_unfinished && !c->turns[n].finished) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The node fails for "not now", or the run rests with it. A rest may be due to another node. */
 void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
 {
@@ -107,7 +119,7 @@ void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
         return;
     }
     bool due = had_last_try(c, node);
-    bool behind_trial = false;
+    bool behind_trial = rests && waits_for_unfinished(c, node);
     for (uint32_t n = 0; rests && !due && n < c->scenario->node_count; n++) {
         due = c->turns[n].state == CAU_NODE_WAITING && had_last_try(c, n);
         behind_trial |= c->turns[n].canary && !c->turns[n].finished && !c->turns[node].canary &&
@@ -168,7 +180,7 @@ static bool failed_too_early(const struct window_state *state, const struct cau_
 static void check_lost_windows(struct sim_checker *c, struct window_state *state,
                                const struct cau_options *options, const struct cau_record *record)
 {
-    if (record->why == CAU_WHY_GATE_CLOSED || record->why == CAU_WHY_NOT_NOW) {
+    if (checker_is_postponement(record->why)) {
         state->held_at = record->at;
         state->held_node = record->node;
         return;
@@ -182,6 +194,9 @@ static void check_lost_windows(struct sim_checker *c, struct window_state *state
     }
     state->held_at = 0;
     if (record->why != CAU_WHY_WINDOW_CLOSED) {
+        return;
+    }
+    if (waits_for_unfinished(c, record->node)) {
         return;
     }
     cau_msec end = calendar_at(state, record->at).latest_end;
@@ -229,5 +244,40 @@ void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct c
         checker_violation(
             c, c->now,
             "S20: a node failed for \"not now\" although it could wait for the next window");
+    }
+}
+
+/* ---- Inhibitors [SPEC 2.16] ---- */
+
+void checker_on_inhibitor(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *event)
+{
+    struct node_history *history = &c->nodes[event->node];
+    (void)world;
+    c->any_inhibitor = history->was_inhibited = true;
+    if (event->kind == SIM_UNINHIBITED) {
+        history->inhibitors--;
+    } else if (history->inhibitors++ == 0) {
+        history->inhibited_at = event->at;
+    }
+}
+
+/* The view before a restart is fresh, so it lacks only an inhibitor that is newer than a message.
+ */
+void check_restart_not_inhibited(struct sim_checker *c, const struct sim_operation *op)
+{
+    const struct node_history *history = &c->nodes[op->node];
+    if (violates(c, RULE_S110,
+                 history->inhibitors > 0 && op->at > history->inhibited_at + c->in_flight)) {
+        checker_violation(c, op->at, "S110: %s is restarted although a program inhibits that",
+                          node_name(c, op->node));
+    }
+}
+
+void check_failed_for_inhibitor(struct sim_checker *c, uint32_t node)
+{
+    if (violates(c, RULE_S110, !c->nodes[node].was_inhibited)) {
+        checker_violation(c, c->now, "S110: %s fails for an inhibitor that it never had",
+                          node_name(c, node));
     }
 }

@@ -1,6 +1,7 @@
 /* See answer.h. */
 #include "sim/cmd/answer.h"
 
+#include "sim/cmd/inputs.h"
 #include "sim/cmd/screen.h"
 
 #include <inttypes.h>
@@ -24,6 +25,19 @@ void answer_begin_json(struct json_writer *json, const struct question *question
     }
 }
 
+static int save(const struct question *question, struct output *out, const char *json_file,
+                const char *json)
+{
+    output_select(out, OUTPUT_PAGE);
+    output_heading(out, "Made with");
+    question_output_origin(out, question);
+    CAU_OWNED char *page = output_page(out);
+    int code = question_write(question, json_file, json);
+    code = code != 0 ? code : question_write(question, "index.html", page);
+    code = code != 0 ? code : inputs_save(question);
+    return code == 0 && output_lacks_file(out) ? CAU_EXIT_INPUT : code;
+}
+
 int answer_print(const struct question *question, struct output *out, struct json_writer *json,
                  const char *json_file, const char *screen)
 {
@@ -33,17 +47,10 @@ int answer_print(const struct question *question, struct output *out, struct jso
     json_put_string(json, "Text", output_text(out));
     json_end(json);
     cau_text_say(json->out, "\n");
-    screen_print(screen, question->json ? json->out->data : output_text(out));
-    if (question->out == NULL) {
-        return 0;
-    }
-    output_select(out, OUTPUT_PAGE);
-    output_heading(out, "Made with");
-    question_output_origin(out, question);
-    CAU_OWNED char *page = output_page(out);
-    int code = question_write(question, json_file, json->out->data);
-    if (code == 0 && (code = question_write(question, "index.html", page)) == 0 &&
-        !question->json) {
+    CAU_OWNED char *text = xstrdup(question->json ? json->out->data : output_text(out));
+    int code = question->out != NULL ? save(question, out, json_file, json->out->data) : 0;
+    screen_print(screen, text);
+    if (question->out != NULL && code == 0 && !question->json) {
         printf("Page       %s/index.html\n", question->out);
     }
     return code;

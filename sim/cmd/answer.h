@@ -1,5 +1,5 @@
-/* Prints the answer of a study, and writes it to the directory of --out: as
- * JSON, and as a page. */
+/* Writes the answer of a study to the directory of --out, as JSON and as a page, and then prints
+ * it. */
 #ifndef SIM_CMD_ANSWER_H
 #define SIM_CMD_ANSWER_H
 

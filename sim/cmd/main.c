@@ -1,4 +1,5 @@
 /* caucus-sim: what the front runs for the commands that read scenarios and profiles. */
+#include "core/cli/run_count.h"
 #include "core/cli/talk.h"
 #include "core/cli/wrap.h"
 #include "core/util/strv.h"
@@ -49,6 +50,7 @@ enum engine_id sim_default_engine(void)
 int main(int argc, char **argv)
 {
     cau_talk_begin();
+    cau_run_count_enable();
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
         if (argc > 0 && streq(argv[0], commands[i].name) &&
             (commands[i].sub == NULL || streq(argv[1], commands[i].sub))) {

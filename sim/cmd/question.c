@@ -16,6 +16,9 @@
 #include "sim/study/estimate.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -30,9 +33,26 @@ int question_add_fault(void *into, const struct cau_flag *flag, const char *text
     return 0;
 }
 
+/* Looks at the raw arguments, because most commands do not know --decider at all. */
+static bool names_program(char *const *args)
+{
+    for (; *args != NULL; args++) {
+        const char *decider =
+            streq(*args, "--decider") ? args[1] : skip_prefix(*args, "--decider=");
+        if (decider != NULL && (streq(decider, "program") || starts_with(decider, "program:"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int question_run(const struct cau_command *command, struct question *question, char **args)
 {
     CAU_OWNED char *name = xstrndup(command->name, strcspn(command->name, " "));
+    if (!streq(name, "simulate") && names_program(args)) {
+        return cau_usage_error(name, "--decider: this command cannot use a program; only `caucus "
+                                     "simulate` and `caucus campaign` can");
+    }
     CAU_TEXT(line);
     cau_text_printf(&line, "caucus %s", command->name);
     for (char **arg = args; *arg != NULL; arg++) {
@@ -41,6 +61,7 @@ int question_run(const struct cau_command *command, struct question *question, c
     }
     question->command_line = line.data;
     question->command = name;
+    question->arguments = args;
     question->decider = "core";
     question->jobs = cau_jobs();
     int code = cau_command_run(command, question, args);
@@ -189,6 +210,7 @@ static void note_inputs(const struct question *question)
 {
     STRV notes = {0};
     sim_note_inputs(&notes, question->scenario);
+    sim_note_model(&notes, question->scenario);
     if (question->scenario->platform.given && !streq(question->command, "simulate") &&
         !streq(question->command, "verify")) {
         strv_add(&notes, "fault searches use the heap engine, which " SIM_WITHOUT_PLATFORM);
@@ -374,9 +396,23 @@ int question_check_out(const struct question *question, unsigned groups)
     }
     CAU_OWNED char *why = cau_output_check_owner(question->out, question->command);
     if (why == NULL) {
-        why = cau_output_check_files(question->out, groups, question->subject);
+        why = cau_output_check_files(
+            question->out, groups | CAU_OUTPUT_SCENARIO | CAU_OUTPUT_COMMAND, question->subject);
     }
     return why == NULL ? 0 : cau_fail(question->command, CAU_EXIT_INPUT, "--out %s", why);
+}
+
+/* The lock lasts as long as the process. A file system without locks is used without one. */
+static int claim_out(const struct question *question)
+{
+    int fd = open(question->out, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        close(fd);
+        return cau_fail(question->command, CAU_EXIT_INPUT,
+                        "--out %s: another command is writing to it", question->out);
+    }
+    signal(SIGPIPE, SIG_IGN);               /* a reader that goes away must not cost the results */
+    return question_check_out(question, 0); /* another one may have finished meanwhile */
 }
 
 int question_create_out(const struct question *question, const char *name)
@@ -389,7 +425,7 @@ int question_create_out(const struct question *question, const char *name)
     if ((mkdir(dir, 0777) != 0 && errno != EEXIST) || access(dir, W_OK) != 0) {
         return cau_fail(question->command, CAU_EXIT_INPUT, "--out %s: %s", dir, strerror(errno));
     }
-    return 0;
+    return name == NULL ? claim_out(question) : 0;
 }
 
 int question_write(const struct question *question, const char *name, const char *text)

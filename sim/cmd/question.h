@@ -18,6 +18,7 @@ struct question {
     struct sim_over over;     /* must be first */
     const char *command;      /* for messages */
     const char *command_line; /* all of it, quoted for a shell */
+    char *const *arguments;   /* those after the name of the command */
     char *file_name; /* NAME.json for a bare name, which other commands would take for a host */
     const char *subject, *out;
     const char *engine_flag; /* the value of --engine; NULL: question_engine chooses */
@@ -111,11 +112,11 @@ enum engine_id question_engine(const struct question *question, const struct sce
 void question_choose_engine(const struct question *question, const struct scenario *scenario,
                             enum engine_id *engine, struct cau_text *notes);
 
-/* Checks that the files of `groups` (see output.h) may be written to the directory of --out, if
- * there is one. */
+/* Checks that the files of `groups` (see output.h), and those of inputs.h, may be written to the
+ * directory of --out, if there is one. */
 int question_check_out(const struct question *question, unsigned groups);
 
-/* Creates it, or the subdirectory `name` in it unless that is NULL. */
+/* Creates it and keeps other commands out of it, or creates the subdirectory `name` in it. */
 int question_create_out(const struct question *question, const char *name);
 
 /* Writes a file in it. */

@@ -1,7 +1,6 @@
 /* See required.h. */
 #include "sim/cmd/required.h"
 
-#include "core/cli/run_count.h"
 #include "core/util/owned.h"
 
 #include <inttypes.h>
@@ -89,6 +88,13 @@ int required_parse(struct sim_requirements *required, const struct question *que
     return 0;
 }
 
+int required_check_forms(const struct sim_requirements *required, const struct question *question,
+                         enum required_forms forms)
+{
+    struct sim_requirements copy = *required;
+    return required_parse(&copy, &(struct question){.command = question->command}, forms);
+}
+
 struct sim_estimate_options required_options(const struct sim_requirements *required,
                                              const struct question *question)
 {
@@ -116,14 +122,12 @@ int required_sample(struct sim_assessment *assessment, struct sim_estimate *esti
     if (options.requirement_count == 0) {
         return 0;
     }
-    cau_run_count_begin();
     if (options.runs == 0) {
         options.runs = required_least_runs(&options);
         rc = sim_assess_plan(&options, &why);
     }
     bool done = rc == 0 && sim_estimate_make(estimate, &options, &why) == 0 &&
                 sim_assess_sample(assessment, &options, estimate, &why) == 0;
-    cau_run_count_end();
     return done ? 0 : cau_say_why(command, why, CAU_EXIT_INTERNAL);
 }
 

@@ -34,6 +34,10 @@ enum required_forms { REQUIRED_PROBABILITIES, REQUIRED_WORST_CASES, REQUIRED_OWN
 int required_parse(struct sim_requirements *required, const struct question *question,
                    enum required_forms forms);
 
+/* Refuses malformed texts before a cluster is captured. Returns as required_parse does. */
+int required_check_forms(const struct sim_requirements *required, const struct question *question,
+                         enum required_forms forms);
+
 /* The options for simulating the question's scenario, on the heap engine and without `runs`. */
 struct sim_estimate_options required_options(const struct sim_requirements *required,
                                              const struct question *question);

@@ -251,6 +251,7 @@ static char *find_reason(FILE *output, const char *path)
             return xstrndup(reason, strnlen(reason, 300));
         }
     }
+    /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): it loses track of getline's buffer */
     return xstrdup("it crashed without a message");
 }
 

@@ -7,14 +7,15 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #define WORDS_MAX (RIVAL_SETTINGS_MAX + 1u)
 
 #define MS 1000000 /* ns */
 
-const struct rival *const rival_list[] = {&rival_cau, &rival_kured, &rival_ansible, &rival_mco,
-                                          &rival_by_hand};
+const struct rival *const rival_list[] = {&rival_cau, &rival_kured,   &rival_ansible,
+                                          &rival_mco, &rival_by_hand, &rival_program};
 const uint32_t rival_count = ARRAY_SIZE(rival_list);
 
 static const struct rival *find(const char *name)
@@ -106,9 +107,26 @@ static char *unknown_setting(const struct rival *rival, const char *text, size_t
     return cau_text_take(&all);
 }
 
-static int set(const struct rival *rival, struct rival_settings *settings, const char *text,
-               char **reterr_why)
+static int set_text(struct rival_decider *decider, uint32_t setting, const char *value,
+                    char **reterr_why)
 {
+    bool is_bare_file = setting == PROGRAM_COMMAND && *value != '\0' && strchr(value, '/') == NULL;
+    size_t at = decider->texts_used + 1u, space = sizeof decider->texts - at;
+    size_t size =
+        (size_t)snprintf(decider->texts + at, space, "%s%s", is_bare_file ? "./" : "", value);
+    if (size >= space) {
+        *reterr_why = xasprintf("settings.%s: is too long; all texts together may have %u bytes",
+                                decider->rival->settings[setting].name, RIVAL_TEXTS_SIZE - 5);
+        return -EINVAL;
+    }
+    decider->text_at[setting] = (uint16_t)at;
+    decider->texts_used = (uint16_t)(at + size);
+    return 0;
+}
+
+static int set(struct rival_decider *decider, const char *text, char **reterr_why)
+{
+    const struct rival *rival = decider->rival;
     size_t size = strcspn(text, "=");
     for (uint32_t i = 0; i < rival->setting_count; i++) {
         const struct rival_setting *row = &rival->settings[i];
@@ -116,7 +134,10 @@ static int set(const struct rival *rival, struct rival_settings *settings, const
             continue;
         }
         const char *value = text[size] == '=' ? text + size + 1 : "";
-        if (types[row->type].read(row, value, &settings->of[i])) {
+        if (row->type == RIVAL_TEXT) {
+            return set_text(decider, i, value, reterr_why);
+        }
+        if (types[row->type].read(row, value, &decider->settings.of[i])) {
             return 0;
         }
         *reterr_why = wrong_value(row, value);
@@ -159,17 +180,41 @@ int rival_decider_init(struct rival_decider *ret, const char *name, char *const 
     }
     for (uint32_t i = 0; rc == 0 && i < rival->setting_count; i++) {
         const struct rival_setting *row = &rival->settings[i];
-        rc = types[row->type].read(row, row->fallback, &ret->settings.of[i]) ? 0 : -EINVAL;
+        if (row->type != RIVAL_TEXT) {
+            rc = types[row->type].read(row, row->fallback, &ret->settings.of[i]) ? 0 : -EINVAL;
+        }
     }
     for (uint32_t i = 0; rc == 0 && i < count; i++) {
         rc = is_repeated(settings, i) ? repeated(settings[i], reterr_why)
-                                      : set(rival, &ret->settings, settings[i], reterr_why);
+                                      : set(ret, settings[i], reterr_why);
+    }
+    if (rc == 0 && rival == &rival_program && *rival_command(ret) == '\0') {
+        *reterr_why = xstrdup("settings.command: must name the program's executable file");
+        rc = -EINVAL;
     }
     ret->ops = rival->rules != NULL ? rival_ops : cau_decider_core;
     ret->ops.name = rival->name;
     ret->ops.init = rival->init != NULL ? rival->init : ret->ops.init;
     ret->ops.settings = ret;
     return rc;
+}
+
+/* Returns the comma that ends the first setting, or NULL. A text may itself contain commas, so it
+ * ends only before ",NAME=". */
+static char *find_separator(const struct rival *rival, char *settings)
+{
+    char *comma = strchr(settings, ',');
+    size_t name_size = strcspn(settings, "=");
+    bool is_text = false;
+    for (uint32_t i = 0; rival != NULL && i < rival->setting_count; i++) {
+        is_text |= rival->settings[i].type == RIVAL_TEXT &&
+                   strncmp(settings, rival->settings[i].name, name_size) == 0;
+    }
+    while (is_text && comma != NULL &&
+           comma[1 + strspn(comma + 1, "abcdefghijklmnopqrstuvwxyz_")] != '=') {
+        comma = strchr(comma + 1, ',');
+    }
+    return comma;
 }
 
 int rival_decider_read(struct rival_decider *ret, const char *word, char **reterr_why)
@@ -182,7 +227,7 @@ int rival_decider_read(struct rival_decider *ret, const char *word, char **reter
     }
     while (at != NULL && count < WORDS_MAX) { /* more than there are: the repeated one is refused */
         list[count++] = at;
-        at = strchr(at, ',');
+        at = find_separator(find(copy), at);
         if (at != NULL) {
             *at++ = '\0';
         }

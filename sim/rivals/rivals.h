@@ -10,11 +10,13 @@
 #include "core/driver/turn.h"
 
 #define RIVAL_SETTINGS_MAX 8u
+#define RIVAL_TEXTS_SIZE   2048u /* for all text settings together */
 
 enum rival_setting_type {
     RIVAL_COUNT,    /* a whole number */
     RIVAL_SHARE,    /* the same, or a share of all nodes: "25%" */
     RIVAL_DURATION, /* "90s"; of milliseconds */
+    RIVAL_TEXT,     /* kept in rival_decider.texts, outside the state of a run */
 };
 
 struct rival_setting {
@@ -44,6 +46,18 @@ struct rival {
 extern const struct rival *const rival_list[];
 extern const uint32_t rival_count;
 
+/* The decider `program`, and the positions of its settings. It runs only through sim/program. */
+extern const struct rival rival_program;
+enum {
+    PROGRAM_GIVE_UP,
+    PROGRAM_COMMAND,
+    PROGRAM_PARAMETER,
+    PROGRAM_REPLY_TIMEOUT,
+    PROGRAM_DRAIN_FIRST,
+    PROGRAM_REBOOT_TIMEOUT,
+    PROGRAM_DRAIN_TIMEOUT,
+};
+
 /* All rivals' but for their rules: `settings` is the struct rival_decider. (run.c) */
 extern const struct cau_decider_ops rival_ops;
 
@@ -52,8 +66,22 @@ extern const struct cau_decider_ops rival_ops;
 struct rival_decider {
     struct cau_decider_ops ops;
     struct rival_settings settings;
-    const struct rival *rival; /* NULL: the core */
+    const struct rival *rival;                        /* NULL: the core */
+    uint16_t text_at[RIVAL_SETTINGS_MAX], texts_used; /* offsets in `texts`, whose byte 0 is "" */
+    char texts[RIVAL_TEXTS_SIZE];
 };
+
+/* Returns the value of a setting of the type RIVAL_TEXT. */
+static inline const char *rival_text(const struct rival_decider *decider, uint32_t setting)
+{
+    return decider->texts + decider->text_at[setting];
+}
+
+/* Returns the path of a program. It always contains a slash, so PATH is never searched. */
+static inline const char *rival_command(const struct rival_decider *decider)
+{
+    return rival_text(decider, PROGRAM_COMMAND);
+}
 
 /* True for "core" and a rival's name. */
 bool rival_is_known(const char *name);

@@ -46,6 +46,8 @@ static const char *const fault_texts[SCENARIO_FAULT_KINDS] = {
     [FAULT_FAILED_START] = "$ failed to start by chance on %",
     [FAULT_FAILED_PROMOTION] = "the promotion of $ failed on %",
     [FAULT_FAILED_DEMOTION] = "the demotion of $ failed on %",
+    [FAULT_REPLICATION_LAG] = "the replication of $ to % stalled",
+    [FAULT_INHIBITOR] = "a program inhibited the restart of %",
     [FAULT_BAN] = "an administrator banned $ from %",
     [FAULT_ADD_RESOURCE] = "an administrator added $",
     [FAULT_DELETE_RESOURCE] = "an administrator deleted $",
@@ -66,6 +68,7 @@ static const char *const impairment_texts[SCENARIO_IMPAIRMENTS] = {
     [IMPAIRED_SBD_DISK] = "breaks the access to the SBD disks",
     [IMPAIRED_REPLICATION_QUERY] = "breaks the query of replicas",
     [IMPAIRED_DAEMON] = "breaks a daemon",
+    [IMPAIRED_LINK] = "breaks a Corosync link",
 };
 
 static char *join_services(const struct scenario *scenario, const uint32_t *list, uint32_t count)
@@ -532,6 +535,9 @@ cJSON *sim_context_of(const struct sim_history *history, const struct sim_outcom
         json_append(
             warnings,
             cJSON_CreateString("unlike this rollback, a real one cannot remove a running kernel"));
+    }
+    if (scenario->patroni.given) {
+        json_set(context, "Patroni", cJSON_CreateTrue());
     }
     cJSON *simulation = json_set(context, "Simulation", cJSON_CreateObject());
     put_faults(json_set(simulation, "Faults", cJSON_CreateArray()), history, scenario, context);

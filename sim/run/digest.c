@@ -7,7 +7,8 @@
 
 #include <string.h>
 
-/* The core measures no longer a time from anything that happened to a node outside its turn. */
+/* The core measures no longer a time from anything that happened to a node outside its turn, except
+ * for the deadline of one that is down. */
 #define RECENT_MS (CAU_LOST_GRACE_MS + 1)
 
 #define PAST_TIMES 8u
@@ -32,7 +33,7 @@ static void rewrite_node(struct cau_node *node, const struct cau_core *core, cau
         &node->step.inactive_since,   &node->step.unmanaged_since, &node->step.obstacle_since,
         &node->attempt.refused_since, &node->epoch.not_now_since,  &node->epoch.deferred_until,
         &node->epoch.doubt_since,     &node->epoch.score_due_at,   &node->facts.monitor_failed_at,
-        &node->facts.failing_at,      &node->events.failed_at};
+        &node->facts.failing_at,      &node->events.failed_at,     &node->facts.ban_review_at};
     struct sim_times fencing;
     cau_msec start = core->start, *past[PAST_TIMES];
     for (size_t i = 0; i < ARRAY_SIZE(running); i++) {
@@ -56,6 +57,13 @@ static void rewrite_node(struct cau_node *node, const struct cau_core *core, cau
     node->suspended_ms = node->suspended_ms > 0;
     node->stored.trouble_s = node->stored.trouble_s > 0;
     node->queue.dirty_next = 0;
+}
+
+/* Returns for how much longer the run would wait for a node that is down [SPEC 5.11]. */
+static cau_msec time_to_deadline(const struct cau_core *core, const struct cau_node *node)
+{
+    cau_msec end = cau_msec_add(node->gone_since, core->plan.policy.reboot_timeout_ms);
+    return end == CAU_NEVER ? CAU_NEVER : cau_msec_max(end - core->now, 0);
 }
 
 /* Their places in the pool do not matter. */
@@ -84,13 +92,16 @@ static void add_fencings(const struct cau_core *core, struct sim_digest *digest)
 
 static void rewrite_run(struct cau_core *copy, cau_msec cutoff)
 {
-    cau_msec *running[] = {&copy->view_at,      &copy->observe_at,      &copy->phase_limit,
-                           &copy->warn_at,      &copy->stop_at,         &copy->lock.value.stamp,
-                           &copy->lock.at,      &copy->lock.want.stamp, &copy->lock.confirmed,
-                           &copy->lock.tell_at, &copy->failover_since};
-    cau_msec *past[] = {&copy->start,      &copy->own_start,         &copy->rest_until,
-                        &copy->recover_at, &copy->level_barrier_at,  &copy->lock.since,
-                        &copy->left_at,    &copy->bystander_left_at, &copy->overdue_at};
+    cau_msec *running[] = {
+        &copy->view_at,           &copy->observe_at,      &copy->phase_limit,
+        &copy->warn_at,           &copy->stop_at,         &copy->lock.value.stamp,
+        &copy->lock.at,           &copy->lock.want.stamp, &copy->lock.confirmed,
+        &copy->lock.tell_at,      &copy->failover_since,  &copy->bans.wake_at,
+        &copy->bans.waiting_since};
+    cau_msec *past[] = {&copy->start,         &copy->own_start,         &copy->rest_until,
+                        &copy->recover_at,    &copy->level_barrier_at,  &copy->lock.since,
+                        &copy->left_at,       &copy->bystander_left_at, &copy->overdue_at,
+                        &copy->bans.ended_at, &copy->bans.retry_at,     &copy->bans.reviewed_at};
     for (size_t i = 0; i < ARRAY_SIZE(running); i++) {
         sim_time_shift(running[i], copy->now);
     }
@@ -98,6 +109,7 @@ static void rewrite_run(struct cau_core *copy, cau_msec cutoff)
         sim_time_rewrite(past[i], copy->now, cutoff);
     }
     sim_op_id_shift(&copy->lock.op, copy->next_op << 16);
+    sim_op_id_shift(&copy->bans.op, copy->next_op << 16);
     sim_op_id_shift(&copy->report_op, copy->next_op << 16);
     sim_op_id_shift(&copy->level_op, copy->next_op << 16);
     copy->now = 0;
@@ -130,6 +142,7 @@ static void add_core(const struct cau_core *core, const struct sim_world *world,
         sim_world_node(world, i, &actual);
         sim_boot_id_shift(&node->facts.boot_id, actual.boot_id);
         sim_boot_id_shift(&node->boot_before, actual.boot_id);
+        sim_digest_add_number(digest, time_to_deadline(core, node));
         rewrite_node(node, core, cutoff);
         add_updates(core, node, digest);
     }

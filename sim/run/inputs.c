@@ -1,7 +1,9 @@
 /* See inputs.h. */
 #include "sim/run/inputs.h"
 
+#include "core/util/owned.h"
 #include "core/util/units.h"
+#include "scenarios/format/coverage.h"
 #include "sim/engine/platform.h"
 #include "sim/world/recorded/outages.h"
 
@@ -30,6 +32,10 @@ void sim_note_inputs(struct strv *notes, const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->coordinator_count; i++) {
         note_unknown_suspects(notes, scenario, &scenario->coordinators[i].options);
     }
+    CAU_OWNED char *refusals = scenario_list_lacking_refusals(scenario);
+    if (refusals != NULL) {
+        strv_addf(notes, "a real run is refused for a reason that is not simulated: %s", refusals);
+    }
     if (scenario->platform.ignored != NULL) {
         strv_addf(notes, "these parts of the platform are not simulated: %s",
                   scenario->platform.ignored);
@@ -40,6 +46,18 @@ void sim_note_inputs(struct strv *notes, const struct scenario *scenario)
     if (scenario->platform.given && !sim_simgrid_available()) {
         strv_add(notes, "SimGrid is not available, so the platform's hosts and routes were not "
                         "checked");
+    }
+}
+
+void sim_note_model(struct strv *notes, const struct scenario *scenario)
+{
+    if (scenario->patroni.given) {
+        strv_addf(notes,
+                  "the model of Patroni leaves out maximum_lag_on_failover, primary_start_timeout, "
+                  "%sand failures of etcd or Patroni on a node that stays up",
+                  scenario->patroni.synchronous_mode != SYNCHRONOUS_OFF
+                      ? "commits that wait for a lost synchronous standby, "
+                      : "");
     }
 }
 

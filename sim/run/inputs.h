@@ -16,6 +16,8 @@
 void sim_note_inputs(struct strv *notes, const struct scenario *scenario);
 void sim_note_engine(struct strv *notes, const struct scenario *scenario, enum engine_id engine);
 void sim_note_trace_offset(struct strv *notes, const struct scenario *scenario, uint64_t run);
+/* Adds a note on what the model of this kind of cluster leaves out, if it has one. */
+void sim_note_model(struct strv *notes, const struct scenario *scenario);
 
 /* Lets all runs start at the beginning of the failure trace, unless the scenario has an offset. */
 void sim_trace_from_start(struct scenario *scenario);

@@ -7,6 +7,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#define WORLD_MAX (512u << 20) /* bytes of the simulated cluster */
+
 /* What a coordinator is told at the start: of all members, as the guard has it. */
 static void facts_of(const struct scenario *s, const struct sim_world *world,
                      struct cau_quorum_facts *ret)
@@ -138,9 +140,12 @@ char *sim_room_note(const struct scenario *scenario)
         return NULL; /* quorum holds none of them back */
     }
     if (room == 0) {
+        const char *remedy = scenario->patroni.given
+                                 ? "; a pair needs a third node that runs only etcd"
+                                 : "; a pair needs two_node or a witness";
         return xasprintf(
             "quorum does not let any node go out of service, so no node will be updated%s",
-            scenario->node_count == 2 ? "; a pair needs two_node or a witness" : "");
+            scenario->node_count == 2 ? remedy : "");
     }
     if (most <= room) {
         return NULL;
@@ -152,13 +157,16 @@ char *sim_room_note(const struct scenario *scenario)
 
 char *sim_too_large(const struct scenario *s)
 {
+    if ((uint64_t)s->node_count * s->update_count > SCENARIO_PRODUCT_MAX) {
+        return xasprintf("%" PRIu32 " nodes times %" PRIu32 " updates exceed the limit of %d",
+                         s->node_count, s->update_count, SCENARIO_PRODUCT_MAX);
+    }
     size_t size = sim_world_size(&(struct sim_setup){.scenario = s});
-
-    return can_allocate(size)
+    return size <= WORLD_MAX
                ? NULL
-               : xasprintf(
-                     "the simulation needs %zu MiB, more memory than is available (nodes: %" PRIu32
-                     ", updates: %" PRIu32 ", faults: %" PRIu32 ", coordinators: %" PRIu32 ")",
-                     size >> 20, s->node_count, s->update_count, s->fault_count,
-                     s->coordinator_count);
+               : xasprintf("the simulation needs %zu MiB, but the limit is %u MiB (nodes: %" PRIu32
+                           ", updates: %" PRIu32 ", faults: %" PRIu32 ", coordinators: %" PRIu32
+                           ")",
+                           size >> 20, WORLD_MAX >> 20, s->node_count, s->update_count,
+                           s->fault_count, s->coordinator_count);
 }

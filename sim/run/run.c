@@ -67,6 +67,13 @@ static void on_operation(void *ctx, const struct sim_world *world, const struct 
     }
 }
 
+static void on_view_sampled(void *ctx, const struct sim_world *world)
+{
+    const struct sim_play *play = ctx;
+
+    play->options.on_view_sampled(play->options.on_view_sampled_ctx, world);
+}
+
 static const struct sim_ports ports = {
     .deliver = deliver, .news = news, .happened = happened, .operation = on_operation};
 
@@ -387,6 +394,7 @@ struct sim_play *sim_play_begin(const struct sim_run_options *options, char **re
         sim_host_init(&play->hosts[c], play, c);
     }
     mine.ctx = play;
+    mine.view_sampled = options->on_view_sampled != NULL ? on_view_sampled : NULL;
     if (rc == 0) {
         rc = sim_stage_init(&play->stage, &setup, options->engine, options->context_factory, &mine,
                             reterr_why);

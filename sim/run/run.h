@@ -52,6 +52,9 @@ struct sim_run_options {
     const struct sim_watch *watch;                 /* or NULL */
     const struct sim_onlooker *onlooker;           /* or NULL */
     struct sim_draw_log *draws;                    /* as in struct sim_setup; or NULL */
+    /* As view_sampled in struct sim_ports, for a decider that sees more than a view; or NULL. */
+    void (*on_view_sampled)(void *ctx, const struct sim_world *world);
+    void *on_view_sampled_ctx;
     sim_nsec limit; /* of simulated time in one stretch; 0: 30 days */
     /* Coordinator 0 dies in this turn of its own (from 1; 0: it does not), after `die_part` of it;
      * CAU_TURN_WHOLE: before it, between two turns. For tests of every possible death. */

@@ -100,17 +100,20 @@ void sim_service_log_bans(struct sim_service_log *log, const struct sim_world *w
         struct sim_service_truth service;
         struct sim_node_truth node;
 
-        if (!s->roles[i].promotable || s->roles[i].stateless) {
+        if (!s->roles[i].promotable || s->services[s->roles[i].service].protection == 0) {
             continue;
         }
         sim_world_role(world, i, &role);
         sim_world_service(world, s->roles[i].service, &service);
         sim_world_node(world, s->roles[i].node, &node);
         if (role.banned || (!role.in_sync && !service.up && node.standby == CAU_STANDBY_OURS)) {
-            cau_standing_add_ban(
-                &log->bans[coordinator], s->services[s->roles[i].service].name,
-                s->nodes[s->roles[i].node].name, role.banned ? "BAN" : "",
-                role.outdated_at != 0 ? s->start_ms + role.outdated_at / 1000000 : 0, service.up);
+            struct cau_banned_copy *ban =
+                cau_standing_add_ban(&log->bans[coordinator], s->services[s->roles[i].service].name,
+                                     s->nodes[s->roles[i].node].name, role.banned ? "BAN" : "", "");
+
+            ban->since = role.outdated_at != 0 ? s->start_ms + role.outdated_at / 1000000 : 0;
+            ban->has_primary = service.up;
+            ban->needs_rebuild = role.needs_rebuild;
         }
     }
 }

@@ -83,6 +83,7 @@ static void rehearse(const struct scenario *scenario, uint32_t coordinator, enum
     struct scenario plain = *scenario;
     struct scenario_coordinator one = scenario->coordinators[coordinator];
     one.node = CAU_NO_NODE;
+    one.site = scenario->coordinators[0].site; /* equal policies share one estimate */
     one.start = 0;
     one.takeover = CAU_TAKEOVER_REFUSE;
     one.options.window_count = 0;

@@ -2,6 +2,7 @@
 #include "sim/study/countdown.h"
 
 #include "core/cli/pace.h"
+#include "core/cli/run_count.h"
 #include "core/util/alloc.h"
 #include "core/util/owned.h"
 
@@ -16,7 +17,7 @@ void sim_countdown_init(struct sim_countdown *ret, const char *command, const ch
 {
     int64_t now = cau_clock_real.now(NULL);
     const char *type = getenv("TERM");
-    bool terminal = isatty(STDERR_FILENO) == 1 && (type == NULL || strcmp(type, "dumb") != 0);
+    bool terminal = isatty(STDERR_FILENO) == 1 && type != NULL && strcmp(type, "dumb") != 0;
     *ret = (struct sim_countdown){command, unit, now, now + SECOND, terminal, false};
 }
 
@@ -39,7 +40,7 @@ void sim_countdown_update(struct sim_countdown *countdown, uint64_t done, uint64
     double spent = (double)(now - countdown->began) / SECOND;
     CAU_OWNED char *text = sim_countdown_text(countdown->unit, done, total, spent);
     if (countdown->terminal) {
-        dprintf(STDERR_FILENO, "\r%s\033[K", text);
+        cau_progress_line(text);
     } else {
         dprintf(STDERR_FILENO, "caucus %s: %s\n", countdown->command, text);
     }
@@ -50,7 +51,7 @@ void sim_countdown_update(struct sim_countdown *countdown, uint64_t done, uint64
 void sim_countdown_clear(struct sim_countdown *countdown)
 {
     if (countdown->shown && countdown->terminal) {
-        dprintf(STDERR_FILENO, "\r\033[K");
+        cau_progress_line(NULL);
     }
     countdown->shown = false;
 }

@@ -1,8 +1,8 @@
 /* See estimate.h. */
 #include "sim/study/estimate.h"
 
-#include "core/cli/run_count.h"
 #include "core/util/owned.h"
+#include "sim/study/stats/measures.h"
 #include "sim/study/timing.h"
 
 #include <gsl/gsl_cdf.h>
@@ -89,6 +89,9 @@ static void add_events(struct sim_estimate *estimate, const struct result *resul
     bool no_quorum = result->of[RESULT_NO_QUORUM_BEFORE] > 0;
     bool unsound = no_quorum || result->of[RESULT_DOWN_BEFORE] > 0;
     add(&estimate->aborted, isinf(result_through(result)), strata, index);
+    stop_counts_add(&estimate->stop_counts, result, sim_strata_of(strata, index));
+    add(&estimate->overrun, measure_of(MEASURE_OVERRUN, result) > 0, strata, index);
+    add(&estimate->outlasts_trace, result->of[RESULT_PAST_TRACE] > 0, strata, index);
     add(&estimate->services_lost, result->of[RESULT_SERVICES_LOST] > 0, strata, index);
     add(&estimate->broken, result->of[RESULT_VIOLATIONS] > 0, strata, index);
     add(&estimate->any, events != 0, strata, index);
@@ -110,7 +113,6 @@ static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct resu
     struct sim_run_figures figures;
     (void)cell;
     (void)reterr_why;
-    cau_run_count_add();
     add(&estimate->died, row == NULL, strata, index);
     if (row == NULL) {
         return true;
@@ -158,7 +160,7 @@ static void visit_counts(struct sim_estimate *estimate, uint32_t requirement_cou
     struct sim_count *const single[] = {
         &estimate->any,         &estimate->aborted,          &estimate->services_lost,
         &estimate->down_before, &estimate->no_quorum_before, &estimate->broken,
-        &estimate->died};
+        &estimate->died,        &estimate->overrun,          &estimate->outlasts_trace};
     for (size_t i = 0; i < ARRAY_SIZE(single); i++) {
         visit(single[i], &estimate->strata);
     }
@@ -275,6 +277,7 @@ int sim_estimate_finish(struct sim_estimate *estimate, const struct sim_estimate
 {
     sim_lengths_sort(&estimate->lengths);
     visit_counts(estimate, options->requirement_count, bound_count);
+    estimate->stops = stops_find(&estimate->stop_counts, &estimate->strata.stats);
     return find_defect(estimate, options, reterr_why);
 }
 

@@ -7,6 +7,7 @@
 #include "sim/study/evidence.h"
 #include "sim/study/lengths.h"
 #include "sim/study/sample.h"
+#include "sim/study/stats/stops.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -67,7 +68,9 @@ struct sim_estimate {
     /* As `required`, but a run with a guessed placement counts as if the event happened. */
     struct sim_count possible[SIM_REQUIREMENTS_MAX];
     struct sim_count any; /* of the events */
-    struct sim_count aborted, services_lost;
+    struct sim_count aborted, services_lost, overrun, outlasts_trace;
+    struct stop_counts stop_counts;
+    struct stops stops; /* the commonest of those */
     /* Runs that began with a node down, or without quorum; and the events of all other runs. */
     struct sim_count down_before, no_quorum_before, sound_events[CAMPAIGN_EVENTS];
     struct sim_count broken, died; /* an invariant; the run's process */

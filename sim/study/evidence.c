@@ -52,6 +52,10 @@ bool sim_has_later_update(const struct scenario *scenario)
 
 enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_evidence evidence)
 {
+    CAU_OWNED char *refusals = scenario_list_lacking_refusals(scenario);
+    if (refusals != NULL) {
+        return SIM_MISSING_REFUSAL;
+    }
     if (!evidence.took_node_out) {
         return SIM_MISSING_RUN;
     }
@@ -63,6 +67,9 @@ enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_ev
     }
     if (evidence.about_outcome && (evidence.hides_failure || sim_has_later_update(scenario))) {
         return SIM_MISSING_OUTCOMES;
+    }
+    if (evidence.outlasts_trace) {
+        return SIM_MISSING_TRACE;
     }
     if (evidence.needs_rates && sim_lacks_rates(scenario)) {
         return SIM_MISSING_RATES;
@@ -84,6 +91,10 @@ void sim_append_ignored_options(struct cau_text *text, const char *label,
 {
     for (uint32_t i = 0; i < scenario->ignored_option_count; i++) {
         cau_text_printf(text, "%s%s", i == 0 ? label : ", ", scenario->ignored_options[i]);
+    }
+    if (scenario->patroni.given) {
+        cau_text_printf(text, "%smaximum_lag_on_failover, primary_start_timeout",
+                        scenario->ignored_option_count == 0 ? label : ", ");
     }
 }
 
@@ -197,6 +208,14 @@ static char *describe_placements(const struct scenario *scenario, uint32_t nodes
             : "");
 }
 
+static char *describe_refusals(const struct scenario *scenario)
+{
+    CAU_OWNED char *refusals = scenario_list_lacking_refusals(scenario);
+    return xasprintf("a cluster on which a real run is not refused. The model cannot apply this: "
+                     "%s. Remove the cause" RECAPTURE,
+                     refusals);
+}
+
 struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *detail,
                                         struct sim_gap gap, const struct scenario *scenario,
                                         struct sim_subject subject)
@@ -210,6 +229,9 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
                           : subject.live              ? name.data
                                                       : "CLUSTER";
     switch (gap.missing) {
+    case SIM_MISSING_REFUSAL:
+        what = describe_refusals(scenario);
+        break;
     case SIM_MISSING_RUN:
         what = xasprintf("a run that takes a node out of service; this one takes none, and `caucus "
                          "%s %s` shows why",
@@ -235,6 +257,11 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
         command = subject.command_line != NULL
                       ? xasprintf("%s --coordinator-outside", subject.command_line)
                       : NULL;
+        break;
+    case SIM_MISSING_TRACE:
+        what = xstrdup("enough runs that end before the failure trace does, since the others prove "
+                       "nothing. Use a longer trace, set its `length`, or start nearer to the "
+                       "window with --set start=TIME");
         break;
     case SIM_MISSING_RATES:
     case SIM_MISSING_DURATIONS:

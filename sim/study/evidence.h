@@ -7,12 +7,14 @@
 
 enum sim_missing {
     SIM_MISSING_NOTHING,
+    SIM_MISSING_REFUSAL,    /* see scenario_lacks_refusal */
     SIM_MISSING_RUN,        /* no node was taken out of service */
     SIM_MISSING_END,        /* for a deadline: the run is aborted even without a fault */
     SIM_MISSING_UPDATE,     /* see sim_has_later_rollback */
     SIM_MISSING_OUTCOMES,   /* see sim_has_later_update */
     SIM_MISSING_SUCCESSOR,  /* the verdict depends on a coordinator that the search leaves out */
     SIM_MISSING_RATES,      /* see sim_lacks_rates */
+    SIM_MISSING_TRACE,      /* too many runs outlast the failure trace */
     SIM_MISSING_PLACEMENTS, /* see scenario_placement_is_unasked */
     SIM_MISSING_VOTES,      /* captured without a corosync.conf */
     SIM_MISSING_FENCING,    /* see scenario_fencing_is_unread */
@@ -42,6 +44,7 @@ bool sim_has_later_update(const struct scenario *scenario);
 /* What the simulations behind one verdict have seen, and what that verdict depends on. */
 struct sim_evidence {
     bool took_node_out, ends_early, hides_failure, guessed_placements, fails_at_timeouts;
+    bool outlasts_trace;
     bool about_quorum, about_outcome, needs_rates, needs_fencing;
 };
 

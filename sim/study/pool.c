@@ -4,6 +4,7 @@
  * behind that. */
 #include "sim/study/pool.h"
 
+#include "core/cli/run_count.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/process.h"
@@ -169,6 +170,9 @@ static void work(const struct sim_pool *pool, int tasks, int results)
         bool shared = pool->apart && pool->prepare != NULL && task.count > 1;
         made = (shared ? prepare_and_make : make_all)(pool, &task, results);
     }
+    if (pool->leave != NULL) {
+        pool->leave();
+    }
 }
 
 /* ---- here ---- */
@@ -247,6 +251,7 @@ static int pass(const struct sim_pool *pool, struct sim_task *task, const void *
 {
     uint64_t run = task->first++;
     task->count--;
+    cau_run_count_add(1);
     return pool->took(pool->ctx, task->cell, run, row, reterr_why) ? 0 : -ECANCELED;
 }
 
@@ -344,6 +349,7 @@ static int run_all(const struct sim_pool *pool, struct worker *workers, struct p
         if (rc != 0 || busy == 0) {
             return rc;
         }
+        cau_run_count_add(0); /* one run may take long */
         rc = wait_for_any(pool, workers, polls, reterr_why);
         if (rc != 0) {
             return rc;
@@ -360,6 +366,7 @@ int sim_pool_run(const struct sim_pool *pool, char **reterr_why)
     *reterr_why = NULL;
     sigaction(SIGPIPE, &ignore, &before); /* a worker that died is noticed when it is heard */
     int rc = run_all(pool, workers, polls, reterr_why);
+    cau_run_count_erase();
     for (uint32_t i = 0; i < pool->jobs; i++) {
         end(&workers[i], rc != 0);
     }

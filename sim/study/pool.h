@@ -31,6 +31,8 @@ struct sim_pool {
     bool (*next)(void *ctx, struct sim_task *ret);
     /* In a worker, before each task and before it forks for it; or NULL. */
     void (*enter)(void *ctx, uint32_t cell);
+    /* In a worker, before it exits in an orderly way; or NULL. */
+    void (*leave)(void);
     /* In a worker, where runs are made apart: what the runs of a task share, in a process from
      * which theirs are forked. NULL: they share nothing. False: as `make`. */
     bool (*prepare)(void *ctx, uint32_t cell, void *row);

@@ -1,6 +1,5 @@
 #include "sim/study/rare.h"
 
-#include "core/cli/run_count.h"
 #include "core/util/owned.h"
 #include "sim/run/bad_update.h"
 #include "sim/study/pool.h"
@@ -69,7 +68,6 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char *
     if (crop->weights != NULL) {
         crop->weights[run] = one->weight;
     }
-    cau_run_count_add();
     crop->roots_hit += one->weight > 0;
     crop->sum.hits += one->hits;
     crop->sum.copies += one->copies;

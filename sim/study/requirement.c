@@ -25,6 +25,9 @@ static char *no_event(const char *name)
  * Returns NULL, or a message that lists the services. */
 static char *find_service(const struct scenario *scenario, char *name, uint32_t *ret)
 {
+    if (scenario == NULL) {
+        return NULL;
+    }
     CAU_TEXT(why);
     uint32_t shown = 0, matches = 0;
     for (uint32_t i = 0; i < scenario->service_count; i++) {

@@ -38,7 +38,8 @@ struct sim_requirement {
  *     quorum    in_sync    down:db<=2m    down<5m    out<=1    duration<=4h
  *     quorum survives any one fault    no single fault takes db down for more than 2 minutes
  *
- * Returns NULL, or an error message (malloc'd). */
+ * Without a scenario, any name of a service is accepted. Returns NULL, or an error message
+ * (malloc'd). */
 char *sim_requirement_parse(struct sim_requirement *requirement, const struct scenario *scenario,
                             bool may_own);
 

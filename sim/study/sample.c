@@ -6,6 +6,7 @@
 #include "sim/run/turns.h"
 #include "sim/study/known_runs.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,7 +28,10 @@ struct state {
 
 static size_t row_size(const struct sim_sample *sample)
 {
-    return sample->courses ? sizeof(struct sim_run_figures) : sizeof(struct result);
+    _Static_assert(sizeof(struct sim_explained_run) <= SIM_POOL_ROW_MAX, "a row must fit");
+    return sample->courses    ? sizeof(struct sim_run_figures)
+           : sample->explains ? sizeof(struct sim_explained_run)
+                              : sizeof(struct result);
 }
 
 static size_t downtimes_size(const struct sim_sample *sample, const struct sim_cell *cell)
@@ -36,9 +40,9 @@ static size_t downtimes_size(const struct sim_sample *sample, const struct sim_c
 }
 
 /* Writes in place of the row why a run cannot be made. Returns false. */
-static bool refuse(void *row, const char *why)
+static bool refuse(const struct sim_sample *sample, void *row, const char *why)
 {
-    snprintf(row, sizeof(struct result), "%s", why);
+    snprintf(row, row_size(sample), "%s", why);
     return false;
 }
 
@@ -78,6 +82,7 @@ static void enter(void *ctx, uint32_t cell)
         open_cell(state->sample, cell, &state->own);
     }
     state->current = &state->own;
+    program_start(state->own.cell.decider);
 }
 
 static bool prepare(void *ctx, uint32_t cell, void *row)
@@ -87,10 +92,10 @@ static bool prepare(void *ctx, uint32_t cell, void *row)
     CAU_OWNED char *why = NULL;
     (void)cell;
     if (open->known == NULL) {
-        return refuse(row, open->why);
+        return refuse(state->sample, row, open->why);
     }
     open->prepared = sim_stage_prepare(open->cell.scenario, state->sample->engine, &why);
-    return open->prepared != NULL || refuse(row, why);
+    return open->prepared != NULL || refuse(state->sample, row, why);
 }
 
 struct course {
@@ -133,27 +138,39 @@ static bool simulate(const struct state *state, uint64_t number, void *row)
     const struct open_cell *open = state->current;
     struct course course = {open->cell.scenario->start_ms, row};
     const struct sim_watch watch = {.ctx = &course, .record = add_to_course};
-    const struct sim_run_options options = {.scenario = open->cell.scenario,
-                                            .seed = sample->seed,
-                                            .run = number,
-                                            .engine = sample->engine,
-                                            .prepared = open->prepared,
-                                            .decider = open->cell.decider,
-                                            .watch = sample->courses ? &watch : NULL,
-                                            .draws = sim_known_runs_log(open->known),
-                                            .quiet = true};
+    struct sim_run_options options = {.scenario = open->cell.scenario,
+                                      .seed = sample->seed,
+                                      .run = number,
+                                      .engine = sample->engine,
+                                      .prepared = open->prepared,
+                                      .decider = open->cell.decider,
+                                      .watch = sample->courses ? &watch : NULL,
+                                      .draws = sim_known_runs_log(open->known),
+                                      .quiet = true};
     int64_t *downtimes = (int64_t *)row + row_size(sample) / sizeof *downtimes;
     CAU_OWNED char *why = NULL;
+    PROGRAM_RUN *program = program_attach(&options);
     SIM_MEASUREMENT run;
     if (!sim_measure_run(&run, options, &why)) {
-        return refuse(row, why);
+        return refuse(sample, row, why);
+    }
+    if (program_error(program) != NULL) {
+        why = xasprintf("cell %" PRIu32 ", %s", open->number, program_error(program));
+        return refuse(sample, row, why);
+    }
+    if (sample->explains && run.result.of[RESULT_VIOLATIONS] > 0) {
+        struct sim_explained_run *explained = row;
+        snprintf(explained->violation, sizeof explained->violation, "%s",
+                 sim_checker_first(run.checker));
     }
     run.result.down_too_long = find_long_outages(sample, &run.meter);
     memcpy(row, &run.result, sizeof run.result);
     for (size_t i = 0; i < downtimes_size(sample, &open->cell) / sizeof *downtimes; i++) {
         downtimes[i] = run.meter.services[i].total / 1000000;
     }
-    sim_known_runs_add(open->known, &run, row);
+    if (program_is_deterministic(program)) {
+        sim_known_runs_add(open->known, &run, row);
+    }
     return true;
 }
 
@@ -164,7 +181,7 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
     const struct open_cell *open = state->current;
     (void)cell;
     if (open->known == NULL) {
-        return refuse(row, open->why);
+        return refuse(sample, row, open->why);
     }
     const struct sim_strata *strata = open->cell.strata;
     uint64_t number =
@@ -199,6 +216,7 @@ int sim_sample_run(const struct sim_sample *sample, char **reterr_why)
                                   .stop = sample->stop,
                                   .next = next,
                                   .enter = enter,
+                                  .leave = program_stop_all,
                                   .prepare = prepare,
                                   .make = make,
                                   .took = took};

@@ -7,6 +7,7 @@
 #define SIM_SAMPLE_H
 
 #include "core/driver/turn.h"
+#include "sim/program/program.h"
 #include "sim/study/pool.h"
 #include "sim/study/requirement.h"
 #include "sim/study/strata.h"
@@ -21,6 +22,12 @@
 struct sim_run_figures {
     struct result result;                      /* must be first */
     uint32_t done_count, done[SIM_COURSE_MAX]; /* with `courses`: when nodes got their result, ms */
+};
+
+/* One run, with `explains`. */
+struct sim_explained_run {
+    struct result result;              /* must be first */
+    char violation[PROGRAM_ERROR_MAX]; /* the first one, or "" */
 };
 
 struct sim_cell {
@@ -46,6 +53,9 @@ struct sim_sample {
      * simulates a run that another one knows. */
     uint32_t shared_cells;
     bool courses; /* each result is the start of a struct sim_run_figures */
+    /* Each result is the start of a struct sim_explained_run. A program needs this, because its
+     * error must fit in a row. Not with `courses`. */
+    bool explains;
     /* Memory shared with the workers, for the downtime of each service (ms) in each of the first
      * `detailed` runs. */
     int64_t *service_down;

@@ -151,6 +151,9 @@ static bool apply_slow(struct scenario *s)
     for (size_t i = 0; i < ARRAY_SIZE(scripts); i++) {
         changed |= slow_down_one(&scripts[i]->duration, within(policy->script_limit_ms));
     }
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        changed |= slow_down_one(&s->roles[i].catch_up, within(policy->recover_limit_ms));
+    }
     changed |= slow_down_one(&s->gate.settle, within(policy->not_now_limit_ms));
     changed |= slow_down_one(&s->storage_resync, within(policy->storage_repair_timeout_ms));
     return changed;
@@ -232,7 +235,7 @@ static void shorten_waits(struct scenario *s)
         if (role->promotable) {
             shorten(&role->promote);
             shorten(&role->demote);
-            shorten(&role->catch_up);
+            shorten_dist(&role->catch_up);
         }
         role->size = MIN(role->size, 1);
     }

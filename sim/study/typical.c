@@ -156,7 +156,7 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     if (watcher->meter->begun && !watcher->meter->run_is_over) {
         forecast_watch_event(&watcher->services, world, event);
     }
-    if (event->kind == SIM_SERVICE_CHANGED && watcher->down_since != NULL) {
+    if (event->kind == SIM_SERVICE_CHANGED) {
         track_service(watcher, world, event->value);
     }
 }
@@ -300,7 +300,7 @@ static void read_run(struct forecast *ret, const struct sim_measurement *run,
 }
 
 bool typical_replay(struct forecast *forecast, const struct sim_estimate_options *options,
-                    bool with_timeline, char **reterr_why)
+                    char **reterr_why)
 {
     const struct scenario *scenario = options->scenario;
     struct sim_run_options how = {.scenario = scenario,
@@ -320,15 +320,11 @@ bool typical_replay(struct forecast *forecast, const struct sim_estimate_options
     forecast->skipped = xcalloc(scenario->node_count, sizeof *forecast->skipped);
     forecast->waits = xcalloc(scenario->node_count, sizeof *forecast->waits);
     forecast_watch_init(&watcher.services, scenario, forecast);
-    if (with_timeline) {
-        begin_timeline(&watcher, scenario);
-    }
+    begin_timeline(&watcher, scenario);
     how.watch = &watch;
     bool made = sim_measure_run(&run, how, reterr_why);
     if (made) {
         read_run(forecast, &run, slow);
-    }
-    if (made && with_timeline) {
         finish_timeline(&watcher, &run);
     }
     forecast_watch_clear(&watcher.services);

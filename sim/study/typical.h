@@ -9,7 +9,7 @@
  * The replay uses the options' engine in this process, so no later study can use SimGrid. Returns
  * false with a message (malloc'd). */
 bool typical_replay(struct forecast *forecast, const struct sim_estimate_options *options,
-                    bool with_timeline, char **reterr_why);
+                    char **reterr_why);
 
 /* For qsort: orders struct forecast_stretch by start, then by index. */
 int forecast_compare_stretches(const void *a, const void *b);

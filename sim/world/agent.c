@@ -266,6 +266,25 @@ static void begin_scan(struct sim_world *w, uint32_t op)
                                  SIM_FOR_SCAN, o->plugin, o->ticket));
 }
 
+/* Would the node be fenced if its Corosync stopped now? Other tools do not ask. */
+static bool must_stay_member(const struct sim_world *w, const struct op *o)
+{
+    const struct scenario *s = w->scenario;
+    const struct node *n = &nodes(w)[o->node];
+    struct cau_departure departure = {.undrained = n->maintenance, .alone = true};
+
+    if (!n->maintenance || coords(w)[o->coordinator].is_rival) {
+        return false;
+    }
+    for (uint32_t i = 0; departure.alone && i < s->node_count; i++) {
+        departure.alone = i == o->node || s->nodes[i].kind != CAU_KIND_MEMBER;
+    }
+    for (uint32_t i = n->first_role; i != NONE; i = roles(w)[i].next) {
+        departure.runs_dlm |= s->services[s->roles[i].service].is_dlm;
+    }
+    return cau_departure_is_fenced(departure);
+}
+
 static void restart(struct sim_world *w, uint32_t op)
 {
     struct op *o = &ops(w)[op];
@@ -275,6 +294,10 @@ static void restart(struct sim_world *w, uint32_t op)
 
     if (due && !coords(w)[o->coordinator].is_rival && sim_updates_half_done(w, node)) {
         finish(w, op, CAU_RC_FAILED); /* it might not come up again */
+        return;
+    }
+    if (due && must_stay_member(w, o)) {
+        finish(w, op, CAU_RC_FAILED);
         return;
     }
     if (now) {
@@ -355,7 +378,9 @@ static void begin(struct sim_world *w, uint32_t op)
     sim_happen_op(w, SIM_ACCEPTED, o, 0, o->kind);
     open_path(w, o);
     o->why = (uint8_t)unfit(w, o);
-    if (o->why != CAU_WHY_NONE) {
+    bool stops_stack = o->kind == CAU_ACT_INSTALL && o->mode == CAU_INSTALL_STACK_STOPPED;
+
+    if (o->why != CAU_WHY_NONE || (stops_stack && must_stay_member(w, o))) {
         finish(w, op, CAU_RC_FAILED);
     } else if (o->kind == CAU_ACT_SCAN) {
         begin_scan(w, op);

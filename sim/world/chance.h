@@ -40,6 +40,7 @@ enum sim_purpose {
     SIM_FOR_BAD_UPDATE,
     SIM_FOR_CRASH_DELAY, /* index = boot */
     SIM_FOR_TRACE_OFFSET,
+    SIM_FOR_CATCH_UP, /* sub = role */
     SIM_PURPOSES
 };
 

@@ -151,6 +151,8 @@ static bool add_timers(const struct reader *reader)
     copy->due = 0;
     hide_handle(&copy->timer_settle_soon);
     hide_handle(&copy->timer_window);
+    hide_handle(&copy->patroni.timer_key);
+    hide_handle(&copy->patroni.timer_demotion);
     return true;
 }
 
@@ -343,6 +345,8 @@ static void rewrite_fact_times(const struct reader *reader, uint32_t node)
     sim_time_shift(&known(copy)[row].monitor_failed_at, sim_core_time(reader->world));
     sim_time_shift(&flying(copy)[row].failing_at, sim_core_time(reader->world));
     sim_time_shift(&known(copy)[row].failing_at, sim_core_time(reader->world));
+    sim_time_shift(&flying(copy)[row].ban_review_at, sim_core_time(reader->world));
+    sim_time_shift(&known(copy)[row].ban_review_at, sim_core_time(reader->world));
 }
 
 /* How many baselines were written before that place in the world's sequence. */
@@ -476,6 +480,7 @@ static void rewrite_coordinator(const struct reader *reader, uint32_t index)
     struct cau_copy_record *records = copy_records(copy) + (size_t)index * w->copy_count;
     for (uint32_t i = 0; i < w->copy_count; i++) {
         sim_time_shift(&records[i].score_fresh_at, reader->clock);
+        sim_time_shift(&records[i].blind_since, reader->clock);
     }
     rename_rings(w, &c->view);
     rename_rings(w, &c->told);

@@ -125,8 +125,10 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .in_sync = r->in_sync,
                                    .outdated_at = r->outdated_at,
                                    .banned = cau_ban_is_in_force(r->ban),
-                                   .hold_unconfirmed = r->hold_unconfirmed,
+                                   .waived = r->ban == CAU_BAN_WAIVED,
+                                   .needs_rebuild = r->primary_changed,
                                    .promoted_lagging = r->promoted_lagging,
+                                   .goes_home = r->go_home,
                                    .demotion = r->demotion};
 }
 

@@ -434,6 +434,13 @@ static void hinder_work(struct sim_world *w, uint32_t fault, uint32_t node, bool
     sim_agent_hinder(w);
 }
 
+static void inhibit_restart(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
+{
+    (void)fault;
+    nodes(w)[node].inhibitors += one(on);
+    sim_touch(w, node);
+}
+
 static void set_standby(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
 {
     (void)fault;
@@ -546,6 +553,19 @@ static void break_migration(struct sim_world *w, uint32_t fault, uint32_t node, 
 {
     (void)fault;
     nodes(w)[node].migration_faults += one(on);
+}
+
+static void stall_replication(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
+{
+    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        const struct scenario_role *role = &w->scenario->roles[i];
+
+        if (role->node == node && scenario_role_replicates(role) &&
+            affects_role(w, &w->scenario->faults[fault], i)) {
+            roles(w)[i].stalls += one(on);
+            sim_replica_stall_changed(w, i);
+        }
+    }
 }
 
 static void set_ban(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
@@ -718,4 +738,15 @@ void sim_world_fault_happened(struct sim_world *w, uint32_t fault)
 bool sim_world_fault_armed(const struct sim_world *w, uint32_t fault)
 {
     return faults(w)[fault].armed;
+}
+
+bool sim_world_trace_has_ended(const struct sim_world *w)
+{
+    const struct scenario_trace *trace = &w->scenario->trace;
+    for (uint32_t i = 0; i < trace->all.count; i++) {
+        if (trace->all.list[i].every > 0) {
+            return false;
+        }
+    }
+    return trace->span > 0 && w->trace_offset + w->now > trace->span;
 }

@@ -86,7 +86,8 @@ static void set_state(struct sim_world *w, uint32_t node, enum fence_state state
     if (n->fence_state == state) {
         return;
     }
-    if (n->fence_state == FENCE_FAILED || state == FENCE_FAILED) {
+    if (n->fence_state == FENCE_FAILED || state == FENCE_FAILED ||
+        n->fence_state == FENCE_RUNNING || state == FENCE_RUNNING) {
         sim_touch(w, node);
     }
     w->fencing[n->fence_state] -= n->fence_state != FENCE_NONE;
@@ -152,7 +153,7 @@ static void request(struct sim_world *w, uint32_t node)
 /* Another node that joins or leaves meanwhile does not bring recovery forward. */
 void sim_fencing_node_lost(struct sim_world *w, uint32_t node)
 {
-    if (w->strongest != NONE && sim_part(w, node) == w->strongest) {
+    if (w->strongest != NONE && sim_part(w, node) == w->strongest && !sim_is_patroni(w)) {
         nodes(w)[node].missed_at = sim_later(w->now, w->scenario->detection);
         w->last_missed_at = nodes(w)[node].missed_at;
         sim_transition_stall(w);
@@ -255,6 +256,7 @@ void sim_fencing_decide(struct sim_world *w)
 void sim_fencing_demand(struct sim_world *w, uint32_t node)
 {
     nodes(w)[node].must_be_fenced = true;
+    set_clean(w, node, false); /* without quorum, it may still count as fenced from before */
     sim_set_add(outside(w), node);
     if (w->strongest != NONE) {
         request(w, node);

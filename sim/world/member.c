@@ -32,6 +32,7 @@ bool sim_ring_broken(const struct sim_world *w, uint32_t node)
 
 void sim_settle_in(struct sim_world *w, sim_nsec delay)
 {
+    w->roles_dirty |= sim_is_patroni(w); /* its timeouts run from the change itself */
     /* At once: one note serves all changes of this moment. */
     if (delay == 0) {
         if (w->timer_settle_soon == NONE) {

@@ -8,6 +8,8 @@
  * comparing it with what the coordinator got last. */
 #include "sim/world/truth.h"
 
+#include "core/votes.h"
+
 #include <string.h>
 
 static struct cau_node_facts *facts(struct cau_node_facts *all, const struct sim_world *w,
@@ -235,11 +237,11 @@ static void take_facts(struct sim_world *w, uint32_t coordinator, uint32_t obser
         ret->storage_ok = sim_storage_ok(w, node);
         ret->fenced_at = n->fenced_at;
         ret->feature_set = ret->member ? n->feature_set : 0;
-        if (!coords(w)[coordinator].is_rival) {
-            sim_baseline_facts(w, coordinator, ret);
-        }
         if (coords(w)[coordinator].has_copy_facts) {
             sim_copies_facts(w, coordinator, ret);
+        }
+        if (!coords(w)[coordinator].is_rival) {
+            sim_baseline_facts(w, coordinator, ret);
         }
         if (sim_is_marked(w, node) && !coords(w)[coordinator].is_rival) {
             sim_marks_facts(w, coordinator, ret);
@@ -252,6 +254,7 @@ static void take_facts(struct sim_world *w, uint32_t coordinator, uint32_t obser
         ret->kernel_failed = n->kernel_failed;
         ret->old_kernel = sim_runs_old_kernel(w, node);
         ret->busy = sim_agent_busy(w, node);
+        ret->inhibited = n->inhibitors > 0;
     }
 }
 
@@ -285,19 +288,7 @@ static void count_votes(const struct sim_world *w, uint32_t observer, struct cau
             last = n;
         }
     }
-    if (!facts_now.quorate) { /* some member would not go along: nothing may be built on it */
-        facts_now.total = facts_now.weights = 0;
-    }
-    *ret = (struct cau_votes){.expected = facts_now.expected,
-                              .total = facts_now.total,
-                              .needed = facts_now.needed,
-                              .witness = facts_now.witness_votes,
-                              .members = facts_now.members,
-                              .weights = facts_now.weights,
-                              .two_node = facts_now.two_node,
-                              .auto_tie_breaker = facts_now.auto_tie_breaker,
-                              .last_man_standing = facts_now.last_man_standing,
-                              .allow_downscale = facts_now.allow_downscale};
+    *ret = cau_quorum_facts_to_votes(&facts_now);
 }
 
 /* The votes change with the membership only, which is rare. */
@@ -373,6 +364,17 @@ void sim_observe_flag_changed(struct sim_world *w)
     }
 }
 
+void sim_observe_copies(struct sim_world *w)
+{
+    for (uint32_t i = 0; i < w->scenario->coordinator_count; i++) {
+        const struct coord *c = &coords(w)[i];
+
+        if (c->alive && c->view.observer_count > 0 && nodes(w)[c->observer[0]].running) {
+            sim_copies_update(w, i, c->observer[0]);
+        }
+    }
+}
+
 void sim_observe_look(struct sim_world *w, uint32_t coordinator)
 {
     struct coord *c = &coords(w)[coordinator];
@@ -394,6 +396,9 @@ void sim_observe_look(struct sim_world *w, uint32_t coordinator)
         take_marks(w, coordinator);
     }
     c->view.seen_at = sim_world_clock(w, coordinator, w->now);
+    if (count > 0 && w->ports->view_sampled != NULL) {
+        w->ports->view_sampled(w->ports->ctx, w);
+    }
     if (count > 0) {
         c->view.idle = w->idle;
         sim_services_describe_outages(w, coordinator, &c->view);

@@ -83,7 +83,7 @@ static bool for_store(uint8_t kind)
 {
     return kind == CAU_ACT_LOCK_READ || kind == CAU_ACT_LOCK_WRITE || kind == CAU_ACT_SUSPEND ||
            kind == CAU_ACT_RESUME || kind == CAU_ACT_SAVE_REPORT || kind == CAU_ACT_RAISE_LEVEL ||
-           kind == CAU_ACT_ACK;
+           kind == CAU_ACT_ACK || kind == CAU_ACT_BAN;
 }
 
 /* The scenario's plug-in for one of a coordinator's, whose list may be another, with repeats. */
@@ -132,7 +132,7 @@ static uint32_t op_new(struct sim_world *w, uint32_t coordinator, const struct c
                      .kind = a->kind,
                      .plugin = a->plugin,
                      .mode = a->mode,
-                     .hold = a->hold,
+                     .bans_copies = a->bans_copies,
                      .others_out = a->others_out,
                      .trial_node = (uint32_t)a->target,
                      .clear_failures = a->clear_failures,
@@ -331,6 +331,18 @@ static uint32_t list_updates(struct sim_world *w, uint32_t op)
     return count;
 }
 
+/* The highest epoch that a node which the coordinator reaches remembers. */
+static uint64_t find_seen_epoch(const struct sim_world *w, uint32_t coordinator)
+{
+    uint64_t highest = 0;
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        if (nodes(w)[n].known_epoch > highest && sim_connected_place(w, coordinator, n)) {
+            highest = nodes(w)[n].known_epoch;
+        }
+    }
+    return highest;
+}
+
 /* The one result. The operation's slot is free afterwards unless something still goes on. */
 static void answer(struct sim_world *w, uint32_t op, enum cau_result_code code, bool forget)
 {
@@ -355,6 +367,7 @@ static void answer(struct sim_world *w, uint32_t op, enum cau_result_code code, 
         if (o->kind == CAU_ACT_LOCK_READ || o->kind == CAU_ACT_LOCK_WRITE) {
             r->lock = o->want;
         }
+        r->seen_epoch = o->kind == CAU_ACT_LOCK_READ ? find_seen_epoch(w, coordinator) : 0;
     }
     if (known && o->kind == CAU_ACT_LOCK_READ && slot != NONE) {
         r->progress = blobs(w) + slot * w->progress_max;

@@ -16,6 +16,9 @@ static inline void sim_timer_drop(struct sim_world *w, uint32_t *handle)
         *handle = NONE;
     }
 }
+/* Starts a role's timer if it is wanted and not yet running, and drops it if it is not wanted. */
+void sim_timer_keep(struct sim_world *w, uint32_t *timer, bool wanted, sim_nsec delay,
+                    enum timer_kind kind, uint32_t role);
 /* Returns the time at which a pending timer is due. */
 sim_nsec sim_timer_due(const struct sim_world *w, uint32_t handle);
 /* Puts it elsewhere in time, as if it were dropped and put in anew. */
@@ -117,7 +120,7 @@ static inline bool sim_transition_is_active(const struct sim_world *w)
 /* The cluster has changed. No action begins until those in progress have ended. */
 static inline void sim_transition_abort(struct sim_world *w)
 {
-    w->aborted |= sim_transition_is_active(w);
+    w->aborted |= sim_transition_is_active(w) && !sim_is_patroni(w);
 }
 /* Keeps the transition busy with stops on a node whose roles already count as stopped. They end
  * after `takes`, or with sim_transition_release. */
@@ -126,7 +129,7 @@ void sim_transition_release(struct sim_world *w, uint32_t node);
 /* A member is lost. No message passes until the next membership has formed. */
 static inline void sim_transition_stall(struct sim_world *w)
 {
-    w->stalled = sim_transition_is_active(w);
+    w->stalled = sim_transition_is_active(w) && !sim_is_patroni(w);
     w->aborted |= w->stalled;
 }
 /* Starts, promotions and live migrations are ordered after all fencing. */
@@ -272,7 +275,9 @@ void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback, uin
 /* services/role_loss.c */
 void sim_roles_of_node_down(struct sim_world *w, uint32_t node);    /* power lost or hung */
 void sim_roles_of_node_missed(struct sim_world *w, uint32_t node);  /* its loss was noticed */
-void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node); /* orderly shutdown */
+void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node); /* its stack stops */
+/* Stops the roles for a shutdown, and returns how long that takes. Meanwhile, nothing starts. */
+sim_nsec sim_roles_shut_down(struct sim_world *w, uint32_t node);
 void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node);
 
 /* services.c */
@@ -326,7 +331,14 @@ void sim_promotion_run(struct sim_world *w, bool act);
 void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase phase);
 void sim_promotion_action_ended(struct sim_world *w, uint32_t role);
 void sim_promotion_started(struct sim_world *w, uint32_t role);
+/* Applies a change of the role's `stalls`. */
+void sim_replica_stall_changed(struct sim_world *w, uint32_t role);
 void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kind);
+/* Could the replica be promoted now, if a place were free? */
+bool sim_promotion_is_candidate(struct sim_world *w, uint32_t role);
+void sim_promotion_begin(struct sim_world *w, uint32_t role, enum replica_phase phase);
+/* Begins the demotion of a primary that cannot stay. Leaves any other role alone. */
+void sim_promotion_demote(struct sim_world *w, uint32_t role);
 /* Would replica `a` be promoted rather than `b` in that place? `b` and `place` may be NONE. */
 bool sim_promotion_prefers(const struct sim_world *w, uint32_t place, uint32_t a, uint32_t b);
 /* Has a role that goes with the primary failed to start on this replica's node? */
@@ -341,29 +353,36 @@ uint32_t sim_replica_rank(const struct sim_world *w, uint32_t node);
 /* Whether a replica has anything to catch up with. */
 bool sim_replica_has_source(const struct sim_world *w, uint32_t service);
 
+uint32_t sim_find_primary(const struct sim_world *w, const struct scenario_service *service);
+
+/* patroni.c, for Patroni clusters only */
+void sim_patroni_init(struct sim_world *w);
+/* Does the node reach a majority of etcd now, whatever the membership still says? */
+bool sim_patroni_reaches_etcd(const struct sim_world *w, uint32_t node);
+/* Brings the leader key, its timers and the synchronous standbys up to date. */
+void sim_patroni_renew(struct sim_world *w);
+/* Begins the demotion or promotion that is due. */
+void sim_patroni_change_primary(struct sim_world *w);
+/* Is the key held by a replica that is no longer, or not yet, the primary? */
+bool sim_patroni_is_switching(const struct sim_world *w);
+void sim_patroni_free_key(struct sim_world *w);
+/* Call this just before an orderly shutdown. A primary frees the key once it has stopped. */
+void sim_patroni_shut_down(struct sim_world *w, uint32_t node);
+void sim_patroni_timer(struct sim_world *w, uint32_t role, enum timer_kind kind);
+
 /* copies.c */
 void sim_copies_init(struct sim_world *w);
-/* Updates the coordinator's records by what `observer` (or NONE) sees. If the coordinator has the
- * lock, that also writes and lifts bans. */
+/* Updates the coordinator's records by what `observer` (or NONE) sees. */
 void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t observer);
-void sim_copies_note(struct sim_world *w, uint32_t coordinator, uint32_t node); /* at its drain */
 void sim_copies_facts(const struct sim_world *w, uint32_t coordinator,
                       struct cau_node_facts *facts);
-/* Does the node have an outdated copy whose service had a primary in the coordinator's last view?
- */
-bool sim_copies_rely_on_primary(const struct sim_world *w, uint32_t coordinator, uint32_t node);
-const struct cau_copy_record *sim_copy_record(const struct sim_world *w, uint32_t coordinator,
-                                              uint32_t role);
+/* Writes the bans that go with a SUSPEND, just before the standby begins. */
+void sim_copies_drain(struct sim_world *w, const struct op *o);
+/* Can a drain, resume or ban take effect? Patroni's are files on the node, which must answer. */
+bool sim_can_mark_node(const struct sim_world *w, uint32_t coordinator, uint32_t node);
+void sim_ban_arrives(struct sim_world *w, uint32_t op);
+bool sim_node_has_copy(const struct sim_world *w, uint32_t node);
 void sim_copy_set_ban(struct sim_world *w, uint32_t role, enum cau_ban ban);
-
-/* hold.c */
-uint32_t sim_find_primary(const struct sim_world *w, const struct scenario_service *service);
-void sim_holds_set(struct sim_world *w, const struct op *o);
-void sim_hold_primary(struct sim_world *w, uint32_t replica);
-void sim_hold_delete(struct sim_world *w, uint32_t replica);
-void sim_holds_release(struct sim_world *w, uint32_t coordinator, uint32_t node);
-bool sim_holds_releasable(const struct sim_world *w, uint32_t coordinator, uint32_t node);
-bool sim_primary_is_held(const struct sim_world *w, uint32_t primary);
 
 /* capabilities.c */
 void sim_impair(struct sim_world *w, uint32_t node, enum scenario_impairment kind, sim_nsec length);
@@ -487,6 +506,9 @@ void sim_version_change(struct sim_world *w, const struct op *o, uint32_t update
 /* If the node has an update with FATE_CRASHES, sets the time of its crash; and the crash. */
 void sim_version_schedule_crash(struct sim_world *w, uint32_t node);
 void sim_version_crash(struct sim_world *w, uint32_t node);
+/* Fixes the runs that a rollback undoes, at its coordinator's first lock write. A real one chooses
+ * once too, so the marks that it sets do not change the choice [SPEC 10.6]. */
+void sim_undo_choose(struct sim_world *w, uint32_t coordinator);
 /* Is it the scan of a rollback that cannot undo everything? */
 bool sim_undo_is_refused(const struct sim_world *w, const struct op *o);
 
@@ -503,8 +525,8 @@ static inline bool sim_is_marked(const struct sim_world *w, uint32_t node)
     return marks(w)[node].cause.why != CAU_WHY_NONE;
 }
 struct cau_incidents sim_incidents(const struct sim_world *w);
-/* Applies keep_suspects and the failures since the last run, with the claim of the lock. */
-void sim_marks_on_claim(struct sim_world *w, uint32_t coordinator);
+/* Stores the failures that end a doubt and, with the claim of the lock, applies keep_suspects. */
+void sim_marks_on_lock_write(struct sim_world *w, const struct op *o);
 /* Records in the node's mark whether the update is installed, undone or replaced now. */
 void sim_marks_on_version(struct sim_world *w, uint32_t node, uint32_t update);
 /* Records which suspects the scan still offers. */
@@ -537,9 +559,8 @@ void sim_store_count_write(struct sim_world *w, const struct op *o);
 void sim_store_settled(struct sim_world *w); /* try the blocked ones again */
 /* What a node's own copy of it says. */
 const struct replica *sim_store_at(const struct sim_world *w, uint32_t node);
-bool sim_store_omits_loss(const struct sim_world *w, uint32_t node); /* in its progress */
-uint32_t sim_store_take(struct sim_world *w, uint32_t replica);      /* one more holds it, */
-void sim_store_drop(struct sim_world *w, uint32_t replica);          /* or one less */
+uint32_t sim_store_take(struct sim_world *w, uint32_t replica); /* one more holds it, */
+void sim_store_drop(struct sim_world *w, uint32_t replica);     /* or one less */
 /* The progress of a lock write, until nobody holds it; NONE: there is none, or no room. */
 uint32_t sim_store_keep(struct sim_world *w, uint32_t coordinator, const struct cau_action *a);
 void sim_store_unref(struct sim_world *w, uint32_t slot);
@@ -566,6 +587,8 @@ void sim_observe_flag_changed(struct sim_world *w);
 void sim_observe_changed(struct sim_world *w); /* look again, soon */
 void sim_observe_whole(struct sim_world *w, uint32_t coordinator);
 void sim_observe_look(struct sim_world *w, uint32_t coordinator);
+/* Shows the present state of the copies to each coordinator that can see the cluster. */
+void sim_observe_copies(struct sim_world *w);
 void sim_observe_arrives(struct sim_world *w, uint32_t coordinator);
 uint32_t sim_observe_contact(const struct sim_world *w, uint32_t coordinator);
 uint32_t sim_coord_site(const struct sim_world *w, uint32_t coordinator);

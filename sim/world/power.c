@@ -247,7 +247,7 @@ static void shut_down(struct sim_world *w, uint32_t node, enum sim_event_kind wh
     takes = sim_later(takes, n->running ? time_until_losses_are_noticed(w) : 0);
     n->power = SIM_SHUTDOWN;
     sim_timer_drop(w, &n->timer_resync);
-    sim_roles_of_node_leaving(w, node);
+    takes = sim_later(takes, sim_roles_shut_down(w, node));
     sim_agent_node_down(w, node);
     stack_ends(w, node, true);
     n->timer_power = sim_timer_put(w, sim_later(w->now, takes), TIMER_POWER, node, node, 0);

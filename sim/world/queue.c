@@ -286,3 +286,13 @@ bool sim_timer_take(struct sim_world *w, sim_nsec now, sim_nsec *ret_at, struct 
     sim_timer_release(w, first->note);
     return true;
 }
+
+void sim_timer_keep(struct sim_world *w, uint32_t *timer, bool wanted, sim_nsec delay,
+                    enum timer_kind kind, uint32_t role)
+{
+    if (!wanted || delay == SIM_NEVER) {
+        sim_timer_drop(w, timer);
+    } else if (*timer == NONE) {
+        *timer = sim_timer_put(w, sim_later(w->now, delay), kind, role, CAU_NO_NODE, 0);
+    }
+}

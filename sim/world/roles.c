@@ -102,7 +102,8 @@ void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from)
 {
     struct role *r = &roles(w)[role];
 
-    if (r->away_from == from || w->scenario->roles[role].copy != 0) { /* [SPEC 9.23] */
+    /* Neither the server of a copy [SPEC 9.23] nor Patroni's primary is failed back. */
+    if (r->away_from == from || w->scenario->roles[role].copy != 0 || sim_is_patroni(w)) {
         return;
     }
     if (r->away_from != NONE) {
@@ -457,7 +458,8 @@ bool sim_role_awaits_fencing(const struct sim_world *w, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
 
-    return r->state == SIM_ROLE_LOST && !is_confirmed_off(w, r->node) && !sim_manages(w, r->node);
+    return r->state == SIM_ROLE_LOST && !sim_manages(w, r->node) &&
+           (!is_confirmed_off(w, r->node) || role == w->patroni.leader);
 }
 
 static void look_at(struct sim_world *w, uint32_t role)
@@ -538,6 +540,9 @@ void sim_roles_run(struct sim_world *w)
     if (w->has_replicas) {
         sim_promotion_run(w, false);
     }
+    if (sim_is_patroni(w)) {
+        sim_patroni_renew(w);
+    }
     if (active && w->scenario->tied_count > 0) {
         sim_dependencies_renew(w);
     }
@@ -556,6 +561,9 @@ void sim_roles_run(struct sim_world *w)
     }
     if (w->has_replicas) {
         sim_promotion_run(w, active);
+    }
+    if (sim_is_patroni(w)) {
+        sim_patroni_renew(w);
     }
     if (w->score_withdrawn) { /* the actions that began together with that stop go on */
         w->score_withdrawn = false;
@@ -709,7 +717,7 @@ void sim_role_note(struct sim_world *w, uint32_t role)
         sim_promotion_action_ended(w, role);
     } else if (r->state == SIM_ROLE_STARTING) {
         start_ended(w, role);
-    } else if (r->will_fail) {
+    } else if (r->will_fail && !sim_is_patroni(w)) { /* systemd kills Patroni at the timeout */
         sim_stop_fails(w, role);
     } else {
         stop_ended(w, role, target);

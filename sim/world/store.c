@@ -160,14 +160,6 @@ static void fill_slot(const struct coord *c, const struct slot *s, unsigned char
     }
 }
 
-bool sim_store_omits_loss(const struct sim_world *w, uint32_t node)
-{
-    uint32_t slot = sim_store_at(w, node)->slot;
-
-    return slot != NONE &&
-           cau_progress_omits_loss(blobs(w) + slot * w->progress_max, slots(w)[slot].size);
-}
-
 uint32_t sim_store_keep(struct sim_world *w, uint32_t coordinator, const struct cau_action *a)
 {
     struct coord *c = &coords(w)[coordinator];
@@ -265,15 +257,12 @@ static void lock_write(struct sim_world *w, uint32_t op)
                                      .epoch = o->epoch,
                                      .code = o->kind});
     write_all(w, o->contact, &value);
-    if (o->want.phase == CAU_LOCK_CLAIMED) {
-        sim_marks_on_claim(w, o->coordinator);
-    }
+    sim_marks_on_lock_write(w, o);
     if (o->has_marks) {
         sim_marks_apply(w, o->coordinator); /* while the baselines still apply */
     }
     sim_baseline_lock_written(w, o);
     coords(w)[o->coordinator].lock_mark = o->want.phase == CAU_LOCK_HELD ? value.mark : 0;
-    sim_copies_update(w, o->coordinator, o->contact);
     sim_op_finish(w, op, CAU_RC_OK);
     tell(w);
 }
@@ -357,7 +346,8 @@ void sim_store_arrives(struct sim_world *w, uint32_t op)
         block(w, op);
         return;
     }
-    if (!nodes(w)[o->contact].running || !nodes(w)[o->contact].flag) {
+    if (!nodes(w)[o->contact].running || !nodes(w)[o->contact].flag ||
+        (sim_is_patroni(w) && !sim_patroni_reaches_etcd(w, o->contact))) {
         if (is_lock) {
             o->want = r->lock;
         }
@@ -374,6 +364,8 @@ void sim_store_arrives(struct sim_world *w, uint32_t op)
         raise_level(w, op);
     } else if (o->kind == CAU_ACT_ACK) {
         acknowledge(w, op);
+    } else if (o->kind == CAU_ACT_BAN) {
+        sim_ban_arrives(w, op);
     } else {
         sim_suspend_arrives(w, op);
     }

@@ -35,6 +35,13 @@ static void accepted(struct sim_world *w, uint32_t op, enum sim_event_kind kind)
     sim_happen_op(w, kind, o, o->mode, 0);
 }
 
+/* Returns whether Patroni is between two primaries, and the node may have the next one. */
+static bool may_have_successor(const struct sim_world *w, const struct op *o)
+{
+    return sim_is_patroni(w) && sim_patroni_is_switching(w) && nodes(w)[o->node].roles > 0 &&
+           !sim_service_may_stop(w, o->coordinator, 0);
+}
+
 /* Pacemaker is asked beforehand who moves where. */
 static bool is_refused(struct sim_world *w, struct op *o)
 {
@@ -46,6 +53,10 @@ static bool is_refused(struct sim_world *w, struct op *o)
         return false;
     }
     o->why = (uint8_t)sim_what_if_out(w, o->coordinator, o->node, o->others_out, &o->service);
+    if (o->why == CAU_WHY_NONE && may_have_successor(w, o)) {
+        o->why = CAU_WHY_NOTHING_TO_PROMOTE;
+        o->service = w->scenario->services[0].id;
+    }
     return o->why != CAU_WHY_NONE;
 }
 
@@ -71,6 +82,7 @@ static void suspend(struct sim_world *w, uint32_t op)
     if (n->standby == CAU_STANDBY_NO) {
         if (guarded) {
             sim_baseline_write(w, o);
+            sim_copies_drain(w, o);
         }
         n->standby = CAU_STANDBY_OURS;
         sim_count_out(w, o->node);
@@ -96,18 +108,10 @@ static void resume(struct sim_world *w, uint32_t op)
     const struct op *o = &ops(w)[op];
     struct node *n = &nodes(w)[o->node];
 
-    if (o->hold == CAU_HOLD_RELEASE) {
-        sim_holds_release(w, o->coordinator, o->node);
-    }
     if (o->clear_failures && !sim_node_is_unclean(w, o->node)) {
         sim_failures_clean_up(w, o->node);
     }
     if (n->standby == CAU_STANDBY_OURS) {
-        /* A real helper refuses the resume if a primary has left since the coordinator's view. */
-        sim_copies_update(w, o->coordinator, o->contact);
-        if (o->hold == CAU_HOLD_SET) {
-            sim_holds_set(w, o);
-        }
         sim_impair(w, o->node, IMPAIRED_HOSTING, w->scenario->nodes[o->node].eligible_after);
         n->standby = sim_administrator_standby(w, o->node);
         sim_count_out(w, o->node);
@@ -140,16 +144,16 @@ void sim_suspend_arrives(struct sim_world *w, uint32_t op)
         return;
     }
     /* A mark for a node in another partition would be a write into a store that loses it. */
-    if (sim_part(w, o->node) != sim_part(w, o->contact) &&
-        (sim_part(w, o->node) != NONE || o->kind == CAU_ACT_SUSPEND)) {
+    if ((sim_part(w, o->node) != sim_part(w, o->contact) &&
+         (sim_part(w, o->node) != NONE || o->kind == CAU_ACT_SUSPEND)) ||
+        !sim_can_mark_node(w, o->coordinator, o->node)) {
         sim_op_finish(w, op, CAU_RC_FAILED);
         return;
     }
     if (o->kind == CAU_ACT_SUSPEND) {
         suspend(w, op);
-    } else if (!sim_quorate(w, o->contact) &&
-               sim_copies_rely_on_primary(w, o->coordinator, o->node)) {
-        sim_op_finish(w, op, CAU_RC_FAILED); /* a real helper cannot confirm that primary */
+    } else if (!sim_quorate(w, o->contact) && sim_node_has_copy(w, o->node)) {
+        sim_op_finish(w, op, CAU_RC_FAILED); /* a minority knows nothing of primaries */
     } else {
         resume(w, op);
     }

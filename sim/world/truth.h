@@ -61,6 +61,8 @@ enum timer_kind {
     TIMER_SCORE,    /* subject = role: its promotion score follows */
     TIMER_FAILURE,  /* subject = role: an update makes its monitor fail */
     TIMER_EXPIRY,   /* subject = service, node: its failure timeout is over */
+    TIMER_DEMOTION, /* subject = role: Patroni's primary has been without etcd for too long */
+    TIMER_KEY,      /* subject = role: its leader key becomes free */
     TIMER_REQUEST,  /* subject = request */
     TIMER_OP,       /* subject = operation: arrives, or its next step */
     TIMER_DEADLINE, /* subject = operation */
@@ -161,6 +163,7 @@ struct node {
     uint32_t fail_counts;      /* services that have one here */
     uint32_t degraded;         /* faults that degrade its storage */
     uint32_t full;             /* faults that fill its disk */
+    uint32_t inhibitors;       /* faults that inhibit its restart */
     uint32_t migration_faults; /* that make its live migrations fail */
     uint32_t held_standby;     /* faults that keep it in an administrator's standby, */
     uint32_t ineligible;       /* that keep services off it, */
@@ -169,13 +172,13 @@ struct node {
     uint32_t feature_next;     /* installed: as it will run after the next start */
     uint32_t timer_power, timer_startup, timer_join, timer_resync, timer_flag, timer_fence,
         timer_repair, timer_impaired, timer_stopped;
-    uint32_t banned_copies; /* its replicas with CAU_BAN_INSTANCE */
-    uint32_t holds;         /* its replicas for which a primary is held */
-    uint32_t undone_by;     /* the last rollback that changed it */
-    uint32_t last_run;      /* that installed something on it */
-    uint32_t trial_node;    /* cau_action.target of its latest drain */
-    bool as_given;          /* the scenario's mark_state still holds */
-    bool fell_back;         /* its newest kernel has failed to boot */
+    uint32_t banned_copies;  /* its replicas with CAU_BAN_INSTANCE */
+    uint32_t undone_by;      /* the last rollback that changed it */
+    uint32_t last_run;       /* that installed something on it */
+    uint32_t last_run_order; /* the world's installing_runs at that time */
+    uint32_t trial_node;     /* cau_action.target of its latest drain */
+    bool as_given;           /* the scenario's mark_state still holds */
+    bool fell_back;          /* its newest kernel has failed to boot */
     uint32_t draws[SIM_PURPOSES];
     struct sim_answer answers[SIM_QUESTIONS];
     sim_nsec impaired_until[SCENARIO_IMPAIRMENTS];
@@ -230,7 +233,9 @@ struct role {
     uint32_t bound_for; /* it has stopped for a move to that node, and could not start yet */
     uint32_t leader;    /* the promoted role that it began with and goes with, or NONE */
     uint32_t note, timer_policy, timer_sync, timer_score, timer_failure;
-    uint8_t phase; /* enum replica_phase */
+    uint32_t stalls;    /* faults that keep this replica from receiving writes */
+    uint32_t catch_ups; /* how many times were drawn for its catch-up */
+    uint8_t phase;      /* enum replica_phase */
     bool in_sync, scored;
     bool was_primary, replaced; /* since its last start; and another one has been promoted since */
     bool broken_off; /* its node went down during its start or stop, and is not missed yet */
@@ -243,11 +248,10 @@ struct role {
     uint8_t counted;        /* COUNTS_*: as its service has it */
     uint8_t instance;       /* enum cau_instance, */
     uint32_t instance_node; /* and where; both only if its service has a `row` */
-    uint32_t held_primary;  /* the role that stays promoted while this replica recovers, */
-    bool has_hold;          /* if this is set */
-    bool hold_unconfirmed;  /* nobody has seen it catch up since the hold was written */
-    bool hold_lapsed;       /* that, and the node of the held primary has been lost */
-    uint8_t copy_note;      /* enum cau_copy_note, of its latest drain */
+    bool ran_at_drain;      /* at the latest one of the node where it began */
+    uint8_t hold;           /* enum cau_hold, at that drain */
+    bool primary_changed;   /* another replica has been promoted since it got its ban */
+    bool skipped_writes;    /* it lagged at such a promotion, under an agent that skips those */
     bool lost_as_primary;   /* in SIM_ROLE_LOST */
     bool failed_as_primary; /* until it has stopped, since that action includes the demotion */
     bool started_alone;     /* its agent waits for the other copies, since there is no primary */
@@ -256,6 +260,8 @@ struct role {
     bool had_no_score;      /* by the mark of its node: see cau_note_lacks_score() */
     bool promoted_lagging;  /* this and the next as in sim_role_truth */
     uint8_t demotion;
+    bool is_synchronous;     /* Patroni lists it as the primary or a synchronous standby */
+    bool is_failsafe_member; /* it ran when Patroni's primary last reached etcd */
     bool go_home;
     bool restart;         /* is due, since a role starts that it depends on */
     bool stop_is_planned; /* for that restart, by a transition that was not aborted yet */
@@ -346,7 +352,7 @@ struct op {
     uint8_t kind, plugin, mode, state, code;
     uint8_t why; /* enum cau_reason: the cause of its failure, where there is one to be told */
     uint8_t boot, soft; /* RESTART: what it began */
-    uint8_t hold;       /* these two as in cau_action */
+    bool bans_copies;   /* these two as in cau_action */
     bool others_out;
     bool clear_failures, has_marks;
     uint8_t excused;
@@ -400,6 +406,12 @@ struct summary {
     struct sim_best best;
 };
 
+/* See services/patroni.c. */
+struct patroni {
+    uint32_t leader; /* the role that holds the leader key, or NONE */
+    uint32_t timer_key, timer_demotion;
+};
+
 struct sim_world {
     const struct scenario *scenario;
     const struct sim_ports *ports;
@@ -441,6 +453,7 @@ struct sim_world {
     uint32_t copy_count; /* promotable roles */
     uint32_t timer_settle_soon;
     uint32_t timer_window;
+    struct patroni patroni;
     sim_nsec alerts_until;          /* outside gates say "not now" until then */
     sim_nsec last_missed_at;        /* the latest `missed_at` of any node */
     sim_nsec lost_until;            /* see sim_world_lost_until */
@@ -472,6 +485,8 @@ struct sim_world {
     uint32_t counted_services; /* rows of noted_counts */
     uint32_t roles_nowhere;    /* OFF or LOST */
     uint32_t roles_queued;
+    uint32_t installing_runs, last_installing_run; /* their number, and its tag */
+    uint32_t undo_chooser; /* 1 + the last rollback's coordinator that wrote the lock, or 0 */
     uint32_t marked_nodes;
     bool has_suspects;      /* or has had them */
     bool retries_likely;    /* struct cau_retry, as of the latest scan */
@@ -568,6 +583,11 @@ TABLE(ids, uint64_t)           /* 64-bit ids of the updates, by index */
 TABLE(summary, struct summary) /* one */
 TABLE(harmful, uint32_t)       /* the updates that break or destabilize a service */
 #undef TABLE
+
+static inline bool sim_is_patroni(const struct sim_world *w)
+{
+    return w->scenario->patroni.given;
+}
 
 /* The partition that a node is in, or NONE. */
 static inline uint32_t sim_part(const struct sim_world *w, uint32_t node)
@@ -703,6 +723,7 @@ enum {
     HAVE_DAMAGE = 64,       /* it was rolled back, and its harm stays */
     HAVE_NO_WAY_BACK = 128, /* it cannot be rolled back */
     HAVE_UNSEEN = 256,      /* it had not appeared yet at the latest scan, so it is not staged */
+    HAVE_CHOSEN = 512,      /* the world's undo_chooser undoes the run that installed it */
 };
 
 #include "sim/world/parts.h"

@@ -207,6 +207,7 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
     w->scenario = s;
     w->chance = (struct sim_chance){.seed = setup->seed, .run = setup->run, .log = setup->draws};
     w->timer_settle_soon = w->timer_window = NONE;
+    w->patroni = (struct patroni){.leader = NONE, .timer_key = NONE, .timer_demotion = NONE};
     w->part_free = w->strongest = w->note_free = NONE;
     w->due = SIM_NEVER;
     w->front[0] = (struct queued){.at = SIM_NEVER, .rank = UINT64_MAX};
@@ -230,6 +231,9 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
     sim_roles_init(w);
     sim_promotion_init(w);
     sim_copies_init(w);
+    if (sim_is_patroni(w)) {
+        sim_patroni_init(w);
+    }
     for (uint32_t n = 0; n < s->node_count; n++) {
         degrade_at_start(w, n);
         sim_impair(w, n, s->nodes[n].impaired, SIM_NEVER);
@@ -479,6 +483,10 @@ static void dispatch(struct sim_world *w, const struct note *n)
         break;
     case TIMER_EXPIRY:
         sim_failures_expire(w, n->subject, n->node);
+        break;
+    case TIMER_DEMOTION:
+    case TIMER_KEY:
+        sim_patroni_timer(w, n->subject, n->kind);
         break;
     case TIMER_REQUEST:
         post_request(w, n->subject);

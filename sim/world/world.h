@@ -66,7 +66,7 @@ enum sim_event_kind {
     SIM_FENCING_CONFIRMED, /* by a person; SIM_FENCED follows */
     SIM_ROLE_BLOCKED,      /* value = role; on `node` */
     SIM_TRANSITION,        /* an idle cluster has begun to act; only for watchers, and in no log */
-    SIM_EVENTS = 80        /* no number reaches it */
+    SIM_EVENTS = 81        /* no number reaches it */
 };
 
 /* Has a role that was running failed, so that its fail count rises by one? */
@@ -117,6 +117,8 @@ struct sim_ports {
     void (*happened)(void *ctx, const struct sim_world *world, const struct sim_event *what);
     /* For operations on a node; may be NULL. */
     void (*operation)(void *ctx, const struct sim_world *world, const struct sim_operation *op);
+    /* The facts for a coordinator's next view are being taken; may be NULL. */
+    void (*view_sampled)(void *ctx, const struct sim_world *world);
 };
 
 /* Bytes of a world; a multiple of the strictest alignment. */
@@ -256,8 +258,10 @@ struct sim_role_truth {
     bool ready;            /* as counted in sim_service_truth */
     bool in_sync;          /* of a replica */
     bool banned;           /* by a run, as an outdated copy */
-    bool hold_unconfirmed; /* it has a hold, and no run has seen it catch up */
+    bool waived;           /* a person has waived its ban */
+    bool needs_rebuild;    /* it is banned, and may have skipped writes at a promotion */
     bool promoted_lagging; /* at some time, while it was not in sync */
+    bool goes_home;        /* the cluster's own rule calls it back, under the failback Policy */
     uint8_t demotion;      /* enum sim_demotion, while it is being demoted */
 };
 
@@ -287,6 +291,15 @@ struct sim_best {
 const struct scenario *sim_world_scenario(const struct sim_world *world);
 void sim_world_node(const struct sim_world *world, uint32_t node, struct sim_node_truth *ret);
 void sim_world_role(const struct sim_world *world, uint32_t role, struct sim_role_truth *ret);
+/* A role as a coordinator can see it, by the same facts as the service guard. All zero if its
+ * service does not exist or is not guarded. It has no padding. */
+enum sim_sync { SIM_SYNC_UNKNOWN, SIM_SYNC_SHOWN, SIM_SYNC_NOT_SHOWN };
+struct sim_instance {
+    uint32_t node; /* 0 unless it is running */
+    bool configured, running, promoted;
+    uint8_t in_sync; /* enum sim_sync */
+};
+struct sim_instance sim_world_instance(const struct sim_world *world, uint32_t role);
 void sim_world_service(const struct sim_world *world, uint32_t service,
                        struct sim_service_truth *ret);
 /* Pacemaker's fail count; SCENARIO_INFINITY after a failed start. */
@@ -299,6 +312,10 @@ void sim_world_best(const struct sim_world *world, struct sim_best *ret);
 bool sim_world_in_maintenance(const struct sim_world *world); /* the cluster's maintenance mode */
 bool sim_world_is_idle(const struct sim_world *world); /* no action on a role, and no fencing */
 bool sim_world_fencing_has_failed(const struct sim_world *world); /* at any time so far */
+
+/* Has the failure trace run out, so that it says nothing about the present? One that repeats never
+ * does. */
+bool sim_world_trace_has_ended(const struct sim_world *w);
 /* The first service of which a replica was promoted while it was behind, or CAU_NO_NODE. */
 uint32_t sim_world_stale_promotion(const struct sim_world *world);
 /* The rules of quorum, and what a node knows by them. */

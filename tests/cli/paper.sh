@@ -73,6 +73,7 @@ location() {
 # ---- the cluster ----
 
 # cluster COUNT RESOURCES [CONSTRAINTS]: a new one, of the nodes n1, n2, ... Stickiness is 100, and one failure bans.
+# Pacemaker validates each write against $schema.
 cluster() {
     [ ! -e "$paper/n1" ] || mv "$paper"/n[0-9] "$(mktemp -d)" # a helper may still be ending
     rm -rf "$paper/installer" "$paper/agent" "$paper/qdevice" "$paper/no_quorum" "$tmp/runs"
@@ -84,7 +85,7 @@ cluster() {
         ln -s "$PWD/tests/cli/paper_agent.sh" "$paper/$name/usr/lib/ocf/resource.d/pacemaker/Dummy"
     done <"$paper/nodes"
     cat >"$paper/cib" <<END
-<cib validate-with="none" crm_feature_set="3.10.0" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">
+<cib validate-with="${schema:-pacemaker-3.7}" crm_feature_set="3.10.0" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">
 <configuration><crm_config>$(pairs cluster_property_set options cluster-name=paper)</crm_config>
 <nodes>$(seq "$1" | sed 's|.*|<node id="&" uname="n&"/>|')</nodes>
 <resources><primitive id="power" class="stonith" type="fence_dummy"/>$2</resources><constraints>${3:-}</constraints>

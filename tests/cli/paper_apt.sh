@@ -15,7 +15,7 @@ CAUCUS=$tmp/bin/caucus
 # release NAME VERSION [broken [CLUSTERS]]: web cannot start on a node that has a broken version of app. CLUSTERS is a
 # pattern for those of paper_rings.sh. With $keeps_old, the other versions stay in the archive.
 # The package that $restarting names asks for a restart when it is updated. Its script fails while PAPER/fails lists
-# NAME=VERSION.
+# NAME=VERSION. With $cve, it has a changelog that names this number; call separate_docs first.
 release() {
     rm -rf "$tmp/tree"
     [ -n "${keeps_old:-}" ] || rm -f "$paper/archive/$1"_*.deb
@@ -32,6 +32,11 @@ release() {
         [ "$1" != "${restarting:-}" ] || echo '[ -z "$2" ] || touch /run/reboot-required'
         [ $# = 2 ] || echo "case \${paper##*/} in ${4:-*}) echo \"--op-fail=web_start_0@\$(uname -n)=1\" >>\$paper/broken ;; esac"
     } >"$tmp/tree/DEBIAN/postinst"
+    if [ -n "${cve:-}" ]; then
+        mkdir -p "$tmp/tree/usr/share/doc/$1"
+        printf '%s (%s) stable; urgency=high\n\n  * Fix %s.\n' "$1" "$2" "$cve" |
+            gzip >"$tmp/tree/usr/share/doc/$1/changelog.gz"
+    fi
     chmod 755 "$tmp/tree/DEBIAN" "$tmp/tree/DEBIAN/postinst"
     dpkg-deb --root-owner-group -Znone -b "$tmp/tree" "$paper/archive" >/dev/null
     for deb in "$paper"/archive/*.deb; do
@@ -65,6 +70,14 @@ END
         chmod 755 "$paper/$node/enter"
         "$paper/$node/enter" sh -c 'apt-get -qq update && apt-get -qq -y install app tls' </dev/null >"$tmp/apt" 2>&1 ||
             { cat "$tmp/apt" && exit 1; }
+    done <"$paper/nodes"
+}
+
+# separate_docs: gives each node its own /usr/share/doc.
+separate_docs() {
+    while read -r node; do
+        mkdir "$paper/$node/doc"
+        sed -i "s|^    exec |    mount --bind $paper/$node/doc /usr/share/doc \&\& exec |" "$paper/$node/enter"
     done <"$paper/nodes"
 }
 

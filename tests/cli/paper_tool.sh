@@ -67,6 +67,7 @@ ssh)
     echo "$node" >>"$paper/logins"
     [ -e "$paper/$node/outside" ] || grep -qx "$node" "$paper/members" ||
         { echo "ssh: $node: No route to host" >&2 && exit 255; }
+    [ ! -e "$paper/$node/refuses" ] || { cat "$paper/$node/refuses" >&2 && exit 255; }
     echo $$ >>"$paper/$node/sessions"
     set --
     [ ! -e "$paper/$node/enter" ] || set -- "$paper/$node/enter" # see paper_apt.sh
@@ -109,6 +110,7 @@ update) # the one update; a test's PAPER/installer runs meanwhile
     ;;
 boot) # NODE JOB: the node goes down with its processes, and joins again; needs the boot_id of paper_apt.sh
     sleep 0.5
+    [ ! -e "$paper/$1/refuses-at-boot" ] || mv "$paper/$1/refuses-at-boot" "$paper/$1/refuses" # ssh's message
     sed -i "/^$1\$/d" "$paper/members"
     xargs kill -KILL "$2" <"$paper/$1/sessions" 2>/dev/null || :
     : >"$paper/$1/sessions"

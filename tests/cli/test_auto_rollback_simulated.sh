@@ -96,4 +96,17 @@ ends 65 scenario check "$tmp/wrong.json"
 jq '.coordinators = [{name: "c1"}, {name: "r", undoes: "c1", start: "1h"}]' "$tmp/base.json" >"$tmp/wrong.json"
 ends 65 scenario check "$tmp/wrong.json"
 
+echo "what a person has rolled back is not tried again when its run's other package is replaced"
+cat >"$tmp/by-hand.json" <<'END'
+{"caucus": 1, "cluster": {"name": "c"},
+ "nodes": [{"count": 3, "name": "node%", "mark": "RolledBack", "mark_state": "undone"}],
+ "roles": [{"count": 3, "name": "web%", "service": "web", "node": "node%", "clone": true}],
+ "updates": [{"id": "app-2", "suspect": true}, {"id": "tzdata-2", "suspect": true},
+             {"id": "tzdata-3", "appears": "1h", "replaces": ["tzdata-2"]}],
+ "policy": {"auto_rollback": true}, "coordinators": [{"name": "first", "start": "1d"}]}
+END
+"$CAUCUS" simulate "$tmp/by-hand.json" --engine heap --format json >"$tmp/by-hand.ndjson" 2>/dev/null || :
+want "only the new version may be installed" [ "$(jq -cs \
+    'map(select(.Type == "UpdateInstallResult").UpdateId) | unique' "$tmp/by-hand.ndjson")" = '["tzdata-3"]' ]
+
 finish "$checks checks"

@@ -104,7 +104,8 @@ for fact in ': max_failed_nodes=1' 'max_failed_nodes=7 (' harmed unpatched '95 %
 done
 chart_labels compared/index.html >labels
 expect_match labels ': max_failed_nodes=1'
-jq '.bad_updates.fails = "0.02%"' trade.json >rare.json
+# The lower limit aborts too many good runs. At a tenth of the rates it hardly does, and its gain still matters.
+jq '.bad_updates.fails = "1.5%" | .updates[0].failure = 0.12' trade.json >rare.json
 compare rare --runs 1000 --vary max_failed_nodes=1,7
 is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,false,true]'
 expect_json_wording .Text '^Strength .*max_failed_nodes=1'
@@ -153,6 +154,9 @@ expect_json_wording .Text '`caucus forecast --vary`'
 ends 0 verify rare.json --fault-kinds stop --vary max_failed_nodes=1,7 --format json
 # In its table, the lower limit harms fewer nodes and costs nothing.
 is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[false,true,true]'
+jq '.bad_updates.fails = "0.02%"' rare.json >rarer.json # the gain is below its threshold
+ends 0 verify rarer.json --fault-kinds stop --vary max_failed_nodes=1,7 --format json
+is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,true,false]'
 
 echo "a campaign varies the same thing"
 scenario lost '.faults = [{kind: "no_return", probability: "30%"}]'

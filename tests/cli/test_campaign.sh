@@ -152,7 +152,7 @@ fi
 plan option.json 70 'del(.policies) | .factors = [{name: "most", path: "policy.max_failed_nodes", values: [0, 3]}]'
 call 0 option.json --out option
 call 0 report option --format json
-is '[.KeepCurrent, .Rows[].Chosen]' '[false,false,true]'
+is '[.KeepCurrent, .Rows[].Chosen]' '[true,false,true]' # neither row is as safe as the current limit
 expect_json_wording .Answer 'most=3: .*unpatched.* most=0 '
 plan single.json 70 'del(.policies, .factors)'
 call 0 single.json --out single
@@ -350,7 +350,7 @@ call 65 verify nowhere
 call 65 nowhere.json --out x
 call 0 check demo.json
 call 0 columns
-want "each column is explained" [ "$(wc -l <out)" -eq "$(($(head -n 1 whole/results.csv | tr ',' '\n' | wc -l) - 2 + 1))" ]
+want "each column is explained" [ "$(sed '/^$/,$d' out | wc -l)" -eq "$(($(head -n 1 whole/results.csv | tr ',' '\n' | wc -l) - 2 + 1))" ]
 want "nothing was made for wrong words" [ ! -e x ]
 
 finish "campaigns: $checks checks"

@@ -48,7 +48,8 @@ old_columns new >expected.csv
 campaign report new
 want "the summary has the factor" [ "$(column new/summary.csv nodes_lost)" = '[1][2]' ]
 want "and the mean of the column" [ "$(column new/summary.csv nodes_lost.result)" = "$(
-    awk -F, 'NR > 1 { sum[$1] += $(NF - 7) } END { printf "[%.6g][%.6g]", sum[0] / 70, sum[1] / 70 }' new/results.csv
+    awk -F, 'NR == 1 { for (i = 1; i <= NF; i++) if ($i == "nodes_lost.result") at = i; next }
+        { sum[$1] += $at } END { printf "[%.6g][%.6g]", sum[0] / 70, sum[1] / 70 }' new/results.csv
 )" ]
 
 cp -r new old

@@ -69,7 +69,7 @@ want "a policy is compared within its point" \
 echo "the answer"
 no_pictures study --format json
 is '[.DependsOnCase, .KeepCurrent]' '[true,false]'
-is '[.Cases[] | select(.Name | test("0.6")) | .Best]' '[["limit=2"],["limit=5"]]'
+is '[.Cases[] | select(.Name | test("0.6")) | .Best]' '[["limit=2"],["limit=0"]]' # on eight nodes, policy check rejects the others
 expect_json_wording .Answer ' 4 cases'
 is '.Findings | test("cell 0 .*max_failed_nodes")' true
 is '.Findings | test("Gain|Where")' false # these would compare different cases

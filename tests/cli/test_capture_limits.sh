@@ -4,7 +4,7 @@
 cluster=$PWD/tests/cli/capture/cluster.xml
 corosync=$PWD/tests/cli/capture/corosync.conf
 cd "$tmp"
-mask_wording '/wide.json|nodes: 16000/s/[0-9]+ MiB/N MiB/' # depends on the sizes of structures
+mask_wording '/wide.json/s/[0-9]+ MiB/N MiB/' # depends on the sizes of structures
 mask_wording 's/(pe-input-2.bz2: [^:]*: ).*/\1.../' # libarchive's message
 limited=false
 # shellcheck disable=SC3045 # dash and bash have both. A build with sanitizers cannot start under the first.
@@ -70,7 +70,7 @@ if $limited; then
     echo '{"campaign": 1, "scenario": "world.json", "runs": 1}' >plan.json
     for command in 'scenario check world.json' 'simulate world.json' 'forecast world.json' 'campaign check plan.json'; do
         # shellcheck disable=SC2086 # a list of words
-        expect_refusal 65 'nodes: 16000, updates: 20000' $command
+        expect_refusal 65 '16000 nodes .*20000 updates .*2000000' $command
     done
     scenario 'roles: [{count: 20000, name: "r%", node: "node1"}], placement: {places: [range(50000) | {}]}' >places.json
     expect_refusal 65 'placement.places: .*50000 .*20000 ' scenario check places.json

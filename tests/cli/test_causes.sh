@@ -26,8 +26,9 @@ has_item() {
 }
 
 echo "after an outdated replica was promoted, the comparison comes first, and one run last"
-simulate "$tmp/pair.json" --fault crash:node=node1,when=node2:Resuming,after=20s
-steps_are '["CompareReplicas", "BringBack", "RunAgain"]'
+jq 'del(.faults[2].repair)' scenarios/cases/crashed-replica-is-promoted-before-its-ban.json >"$tmp/loss.json"
+simulate "$tmp/loss.json"
+steps_are '["CompareReplicas", "BringBack", "LiftBan", "RunAgain"]'
 
 echo "a database that stays down because its only replica is behind"
 jq 'del(.roles[].probed)' "$tmp/pair.json" >"$tmp/scored.json"
@@ -67,7 +68,7 @@ expect_match "$tmp/summary" '^Next .*node3'
 echo "a failed stop is to be found before the next run, although its node is down"
 "$CAUCUS" scenario new --nodes 3 --database >"$tmp/new.json"
 simulate "$tmp/new.json" --fault failed_stop:service=web
-steps_are '["BringBack", "FixStop", "RunAgain"]'
+steps_are '["BringBack", "FixStop", "LiftBan", "RunAgain"]'
 
 echo "an update that has crashed the cluster is to be rolled back"
 simulate "$tmp/new.json" --fault update_crashes
@@ -83,6 +84,13 @@ simulate scenarios/update-breaks-a-service.json --auto-rollback
 "$CAUCUS" report "$tmp/run" --format text >"$tmp/text"
 expect_match "$tmp/text" '^Rollback  *Succeeded'
 expect_no_match "$tmp/text" '^- node2.*ServiceFailed'
+
+echo "downloads that share a link are too slow at first, which is mentioned although their retries succeed"
+jq '.updates[0].size = "10GB" | .policy.stage_limit = "10s" | del(.roles)' "$tmp/three.json" >"$tmp/slow.json"
+simulate "$tmp/slow.json"
+has_item Retried '.Reason == "StageTimeout"'
+simulate "$tmp/slow.json" --max-retries-per-node 1 --max-failed-nodes 0
+expect_json "$report" '.ClusterResult | [.Items[] | select(.Id == "Retried") | .Nodes[]] - [.NodeResults[] | select(.Attempts > 1) | .Node] == []'
 
 echo "a plan's first line has the longest outage"
 "$CAUCUS" plan "$tmp/three.json" --jobs 1 --out "$tmp/plan" 2>"$tmp/err" | head -n 1 >"$tmp/verdict"

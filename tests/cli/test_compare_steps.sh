@@ -1,5 +1,5 @@
 #!/bin/sh
-# `caucus compare` gives the first differing step and the order in JSON, and explains the steps that hold a primary.
+# `caucus compare` gives the first differing step and the order in JSON.
 . tests/lib/checks.sh
 scenario=scenarios/testbed/real-23-replica-catches-up.json
 ends 0 simulate $scenario --engine heap --out "$tmp/a"
@@ -14,8 +14,6 @@ compare_with '0,/"state":"Scanning"/s//"state":"Waiting"/' --format json
 is '[.SameOrder, .A.Nodes[].DiffersAtStep]' '[true,1,null,null]'
 compare_with 's/"kind":"Install"/"kind":"Scan"/' --format json
 is .SameOrder false
-compare_with '/"hold":/s/"kind":"Resume"/"kind":"Scan"/'
-expect_no_match "$tmp/out" -E ' (hold|release)$'
 
 # Whether a poll still shows an installer that has just failed is no decision.
 ends 1 simulate scenarios/testbed/real-08-too-many-failures.json --engine heap --out "$tmp/busy"

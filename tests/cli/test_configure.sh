@@ -1,5 +1,5 @@
 #!/bin/sh
-# What CMake does about libraries that are missing or old. The build with old ones is `tests/cleanroom.sh --oldest`.
+# What CMake does about libraries that are missing or old.
 . tests/golden/rig.sh
 mkdir "$tmp/pc"
 library() { printf 'Name: %s\nDescription: test\nVersion: %s\n' "$1" "$2" >"$tmp/pc/$1.pc"; }
@@ -19,9 +19,15 @@ logged "libuv 1.40 or newer is missing (Debian: libuv1-dev, Red Hat: libuv-devel
 
 library gsl 2.6
 library libuv 1.40.0
-want "the versions of Debian 11 must do" configure
+want "the minimum versions must do" configure
 logged "Left out: caucus serve, because libmicrohttpd"
 want "caucus-run must be built" grep -q '^build bin/caucus-run' "$tmp/build/build.ninja"
+
+if /usr/bin/gcc -dumpversion 2>/dev/null | grep -qE '^1[0-5]($|[.])'; then
+    rm -r "$tmp/build"
+    ! CC=/usr/bin/gcc configure || fail "CMake must stop with an old GCC"
+    logged "is too old: 16 or newer is needed"
+fi
 
 # sudo-rs knows few of sudo's Defaults, and rejects a file with another.
 want "sudoers-rs must be sudoers without Defaults" \

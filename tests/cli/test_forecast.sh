@@ -12,10 +12,10 @@ mask_wording '/`caucus verify`/s/[0-9]+ /N /' # the number of faults changes wit
 ends 0 capture --cib "$cluster" --corosync-conf "$corosync" --out shop.json
 ends 0 forecast shop.json
 record_wording "the forecast of a captured cluster" <out
-for fact in '^Forecast .* 200 .* shop' '^Order  *anna, bert$' '^Duration .* 6m36s' '^ .* 4m40s' \
-    '^Downtime .*shop .* 3m;.* pg .* 1m40s' '^Quorum [^0-9]* anna' '^Waits .* 6s .* anna, bert.* pg' \
+for fact in '^Forecast .* 200 .* shop' '^Order  *anna, bert$' '^Duration .* 8m33s' '^ .* 3m43s' \
+    '^Downtime .*shop .* 3m;.* pg .* 1m40s' '^Quorum [^0-9]* anna' '^Waits .* 1m3s .* anna, bert.* pg' \
     '^Fails  *cora: .*`caucus check`' '^Risk .*`--assume typical`' '^Worst case .* pg .* east' \
-    '^ .* shop .* 2m18s .* anna .* bert' '^ .* anna, bert, cora, .*east, .*west' '^ .*`caucus verify`' \
+    '^ .* shop .* 2m18s .* anna .* bert' '^ .* anna, bert, cora, .*east, .*west' '^Searched .*`caucus verify`' \
     '^Based on .* 2m\b.* 1m\b' '^Note  *pg: .*--recover-limit'; do
     expect_match out "$fact"
 done
@@ -58,11 +58,11 @@ jq '.start = "2030-01-01T22:00:00Z" | .measured = {runs: 3, restarts: 6} | .upda
 export TZ=UTC
 ends 0 forecast measured.json
 expect_wording out '^Based on .* 3 .* 1m20s.* 1m\b'
-expect_wording out '^Duration .* 5m[0-9]*s.* 22:00.* 22:0'
+expect_wording out '^Duration .* 7m[0-9]*s.* 22:00.* 22:0'
 expect_match out '^Risk  *[0-9][0-9.]* %'
 sed -n '/^Worst case/q; /^Risk/,$p' out >risk
 expect_wording risk '^ [^%]*$' # what the risk leaves out
-want "a dozen lines, and the worst case" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
+want "a dozen lines before the reasons and the worst case" [ "$(sed -E '/^(Stops|Time|Worst case) /,$d' out | wc -l)" -le 12 ]
 
 # What bars the run is told, and that nothing then is at risk.
 printf '%s' '{"caucus": 1, "cluster": {"name": "three"}, "updates": [{"id": "kernel", "restart": true}],
@@ -75,7 +75,7 @@ want "no risk" [ "$(grep -c '^Risk' out)" = 0 ]
 ends 0 forecast "$scenarios/a-bad-night.json"
 expect_wording out '^Risk  *[0-9.]* % .*Failed'
 expect_wording out '^  *[0-9.]* % ' # the other outcomes
-want "a dozen lines at most" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
+want "a dozen lines at most" [ "$(sed -E '/^(Stops|Time|Worst case) /,$d' out | wc -l)" -le 12 ]
 
 ends 0 forecast shop.json --format json --runs 50
 # Since version 1.7, jq prints a number as it was written, unless it has computed with it.

@@ -31,7 +31,7 @@ if command -v gnuplot >/dev/null; then
     expect_match page/index.html '>node2<'
     expect_match page/index.html '>service down<'
 fi
-want "only two files are written" [ "$(echo page/*)" = 'page/forecast.json page/index.html' ]
+want "no picture is left" [ "$(echo page/*)" = 'page/cmd.sh page/forecast.json page/index.html page/scenario.json' ]
 
 echo "the page changes neither the text nor the JSON"
 ends 0 forecast pair.json --runs 10 --format json

@@ -28,7 +28,7 @@ echo "max_failed_nodes: two nodes fail, and the other two take 10 minutes each"
 ends 0 forecast "$scenarios/cases/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --runs 20 --format json
 is '[.Rows[] | [.Finishes, .NodesUnpatched, .NodesLost, (.DurationSeconds // 0) / 60 | floor]]' \
     '[[0,4,0,0],[0,4,0,0],[1,2,0,20],[1,2,0,20]]'
-is .Choice 2
+decides keep 1 # a higher limit lets the run finish, but also lets a bad update reach more nodes
 ends 0 forecast "$scenarios/cases/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --max-failed-nodes 3 --runs 20 --format json
 decides keep 3
 is '.Ties | length' 1
@@ -102,14 +102,14 @@ for seed in 1 2 3; do
     expect_wording out '^Downtime  *db .*12m .*22m$'
 done
 
-echo "speed is not bought with the last spare vote; a requirement comes first"
+echo "speed is not bought with the last spare vote; nor is a requirement met that way"
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --format json
 decides keep 1 NoSpareVoteSeconds
 answer 'max_parallel_nodes=1.* max_parallel_nodes=2 '
-ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:45 min) <= 20 %' --format json
-decides change 2
+ends 1 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:45 min) <= 20 %' --format json
+decides keep 1
 is '[.Rows[].Verdict == "PASS", .Rows[0].NoSpareVoteSeconds < .Rows[1].NoSpareVoteSeconds]' '[false,true,true]'
-answer 'max_parallel_nodes=2.* max_parallel_nodes=1'
+answer 'rejects max_parallel_nodes=2'
 ends 1 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:1m)<20%' --format json
 is 'any(.Rows[]; .Verdict == "PASS")' false
 answer .
@@ -120,14 +120,15 @@ want "the rows of a tie have figures too" [ "$(jq -r .Text out | grep -c '^[* ] 
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --window '00:00-00:50 UTC' --runs 10 --format json
 is '[.Rows[].FitsWindow]' '[0,1]'
 
-echo "fitting the window outweighs a second move of the database; a twentieth of a node does not outweigh aborts"
+echo "a better row that is less safe is named with its gain, and not recommended"
 jq 'del(.faults)' "$scenarios/six-nodes.json" >calm.json
 ends 0 forecast calm.json --vary max_parallel_nodes=1,2 --window 'Sat 22:00-00:45 UTC' --runs 100 --format json
-decides change 2 FitsWindow
-answer 'max_parallel_nodes=2.* max_parallel_nodes=1.* downtime'
+decides keep 1
+answer 'rejects max_parallel_nodes=2.* fit into one window'
 jq '.nodes = 9 | .faults = [{kind: "no_return", probability: 0.05}]' lost.json >some-lost.json
 ends 0 forecast some-lost.json --vary max_lost_nodes=0,2 --runs 1000 --format json
-decides change 2 NodesUnpatched
+decides keep 1
+is '.Rows[1] | .RejectedByCheck != null' true
 
 echo "long runs differ too, and aborting sooner is not faster"
 ends 0 forecast five.json --vary 'window=Sat,Sun 00:00-00:20 UTC; Sun 00:00-00:20 UTC' --turn-time 15m --runs 10 --format json
@@ -135,7 +136,8 @@ is '[.KeepCurrent, .Choice, .Rows[0].DaysUnpatched < .Rows[1].DaysUnpatched]' '[
 answer 'window=default.* window=Sat,Sun 00:00-00:20 UTC.* window=Sun '
 jq '.nodes = 12' five.json >twelve.json
 ends 0 forecast twelve.json --vary max_parallel_nodes=1,2 --window 'Sun 00:00-00:20 UTC' --turn-time 15m --runs 10 --format json
-decides change 2 DaysUnpatched
+decides keep 1
+answer 'rejects max_parallel_nodes=2.* fewer days'
 ends 0 forecast "$scenarios/cases/which-max-failed-nodes.json" --vary max_retries_per_node=0,5 --runs 10 --format json
 is '[.DecidedBy, all(.Rows[]; .Finishes < 0.5)]' '[[],true]'
 answer 'max_retries_per_node '

@@ -94,7 +94,7 @@ ask 80 policy validate --help
 ask 80 policy rare --help
 ask 80 campaign report --help
 ask 80 tune report --help
-for command in recover "report list" "report show" "report export" "report keep"; do
+for command in recover "report list" "report show" "report export" "report audit" "report keep"; do
     # shellcheck disable=SC2086 # two words
     ask 80 $command --help
     want "$command --help: must list --credential once" [ "$(grep -c '^  --credential' "$tmp/out")" -eq 1 ]

@@ -139,6 +139,7 @@ here 1 "$@" --pre-update-script missing --configuration-name "a b"
 expect_match out 'systemctl disable --now dnf-automatic.timer$'
 expect_match out '^error: missing: .*\[scripts\]$'
 expect_match out "configurations/'a b'$"
+: >inhibitors # a run would wait for the backup
 update 0 fifth /bin/true
 expect_wording err 'note: .*dnf-automatic'
 here 64 check local --skip rooms

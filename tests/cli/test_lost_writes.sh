@@ -52,9 +52,9 @@ is '[.KeepCurrent, .DecidedBy]' '[true,["WritesLost"]]'
 echo "a promotion before the first window is not held against the run"
 "$CAUCUS" scenario expand pair.json | jq '.faults = [{kind: "crash", nodes: ["node2"], at: "1m", repair: "2m"},
     {kind: "crash", nodes: ["node1"], at: "5m", repair: "2m"}] | .roles[0,1].catch_up = "10m"' >early.json
-ends 0 forecast early.json --runs 10 --format json
+ends 0 forecast early.json --recover-limit 0 --runs 10 --format json
 is .Events.writes_lost.Runs 10
-ends 0 forecast early.json --window 'daily 02:00-06:00' --runs 10 --format json
+ends 0 forecast early.json --recover-limit 0 --window 'daily 02:00-06:00' --runs 10 --format json
 is .Events.writes_lost.Runs 0
 
 echo "stored runs have no figure, rather than 0, until the campaign is repeated"

@@ -44,7 +44,7 @@ expect_json assumed/scenario.json '.bad_updates.some_nodes > 0'
 echo "canaries do not hide the limits"
 echo '{"canary": 2, "max_failed_nodes": 1}' >tight.json
 check 1 --on nine.json --against tight.json --canary 2 --max-failed-nodes 3
-finding NodesHarmedIfUpdateKills '["Same",2,2]'
+finding NodesHarmedIfUpdateKills '["Same",1,1]' # no node begins while a canary is down
 finding NodesHarmedIfUpdateKillsPastCanaries '["LessSafe",2,4]'
 check 1 --on nine.json --against tight.json --canary 2 --max-failed-nodes 8 --max-lost-nodes 1
 finding NodesHarmedIfUpdateFailsPastCanaries '["LessSafe",2,7]'
@@ -77,10 +77,10 @@ campaign faster
 is '[.KeepCurrent, (.Rows | map(.RejectedByCheck != null))]' '[true,[false,true]]'
 expect_json_wording .Answer 'policy check'
 
-echo "a change with another gain is recommended, with its cost"
-ends 0 forecast nine.json --vary max_parallel_nodes=1,2 --runs 100 --require 'P(longer:15m)<50%' --format json
-is '[.KeepCurrent, .Recommended.RejectedByCheck != null]' '[false,true]'
-expect_json_wording '.Text | split("\n\n")[0] | gsub("\n"; " ")' 'rejects this change'
+echo "nor is one that a requirement needs; it is named with its cost"
+ends 1 forecast nine.json --vary max_parallel_nodes=1,2 --runs 100 --require 'P(longer:15m)<50%' --format json
+is '[.KeepCurrent, .Rows[1].Verdict, .Rows[1].RejectedByCheck != null]' '[true,"PASS",true]'
+expect_json_wording '.Text | split("\n\n")[0] | gsub("\n"; " ")' 'rejects max_parallel_nodes=2'
 ends 0 tune nine.json --vary max_parallel_nodes=1..2 --candidates 2 --runs 64 --held-out 400 --max-harmed-nodes 9 --format json
 expect_json out '.RejectedByCheck != null and (.Text | gsub("\\s+"; " ") | .[:400] | contains("rejects this change"))'
 

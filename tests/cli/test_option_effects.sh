@@ -9,7 +9,7 @@ cau_plugin_name                          real-09-two-plugins                    
 cau_plugin_arguments                     none                                     Query=app
 credential                               account-not-let-in                       root
 max_failed_nodes                         single-node-never-returns                0
-max_retries_per_node                     single-node-never-returns                0
+max_retries_per_node                     retry-proves-the-drain                   0
 node_order                               real-09-two-plugins                      node3,node1
 site_aware_updating_order                crash-as-the-watch-resumes               b,a
 pre_update_script                        quorum-goes-as-the-run-rests             /pre
@@ -45,7 +45,7 @@ resume_node                              refused                                
 quorum_wait_minutes                      crash-as-the-watch-resumes               1s
 max_parallel_nodes                       crash-as-the-watch-resumes               2
 max_lost_nodes                           single-node-never-returns                0
-begin_until                              single-node-never-returns                1m
+begin_until                              retry-proves-the-drain                   1m
 drain_only_for_restart                   real-09-two-plugins                      true
 soak                                     real-09-two-plugins                      1m
 nodes                                    real-09-two-plugins                      node1

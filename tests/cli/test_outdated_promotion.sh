@@ -16,18 +16,19 @@ keeps_writes() {
     want "no write may be lost: $(cat "$tmp/summary")" jq -e '.result.writes_lost == 0' "$tmp/run/manifest.json"
     report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
 }
-recovers() {
+recovers() { # [BANNED-NODE]
     keeps_writes
-    report_is '.ServicesDown == null and .BannedCopies == null'
+    report_is ".ServicesDown == null and [.BannedCopies[]?.Node] == [${1:+\"$1\"}]"
 }
 
 for agent in redis mysql pgsqlms pgsql mariadb; do
     echo "$agent: the primary is reset while the other node installs, and while it restarts"
     database 2 $agent
+    [ $agent = mysql ] && to_rebuild=node1 || to_rebuild=
     simulate --fault crash:node=node2,when=node1:Installing,after=2m,lasts=30s
-    recovers
+    recovers "$to_rebuild"
     simulate --fault crash:node=node2,when=node1:Restarting,after=30s,lasts=1s
-    recovers
+    recovers "$to_rebuild"
 done
 
 echo "the primary stays off"
@@ -37,9 +38,9 @@ keeps_writes
 report_is '.BannedCopies[0].Node == "node1" and any(.Items[]; .Id == "AcceptLoss")'
 report_is 'all(.Items[]; .Id != "MarkedSuspect" or .Nodes == ["node2"])'
 
-echo "without quorum there is no ban, so the standby has to stay"
+echo "the ban is in place although quorum is lost"
 simulate --fault crash:node=node1,when=node2:Restarting,after=1m
-report_is 'any(.Items[]; .Id == "KeepStandby") and all(.Items[]; .Id != "AcceptLoss")'
+report_is '[.BannedCopies[].Node] == ["node2"] and all(.Items[]; .Id != "KeepStandby")'
 
 echo "the primary crashes after the standby has ended, but before the copy can start"
 simulate --fault ineligible:node=node1,when=node1:Restarting,lasts=4m --fault crash:node=node2,when=node1:Resuming,after=30s,lasts=6m
@@ -47,7 +48,7 @@ keeps_writes
 
 echo "the successor crashes before its promotion, so the drained primary has missed nothing"
 simulate --fault crash:node=node2,when=node1:Suspending,after=1s
-recovers
+recovers node2
 
 echo "the address cannot start on the successor, and draws the primary back only when that is in sync"
 simulate --fault failed_start:node=node2,service=db-address,when=node1:Suspending
@@ -64,10 +65,11 @@ database 5 redis
 simulate --fault crash:node=node2,when=node2:Installing,after=1m,lasts=20m --fault crash:node=node1,when=node3:Restarting,after=1s
 report_is '(.BannedCopies | length) == 2 and [.Items[] | select(.Id == "AcceptLoss") | .Nodes[]] == ["node3"]'
 
-echo "of three copies, the one that lags is promoted"
+echo "of three copies, the one that lags is not promoted, and must be rebuilt"
 database 3 mysql
 simulate --fault crash:node=node1,when=node2:Resuming,after=25s,lasts=30s
-report_is '.ExitCode == 1 and .Items[0].Id == "LostWrites"'
+keeps_writes
+report_is '.ExitCode == 1 and any(.Items[]; .Id == "RebuildCopy" and .Nodes == ["node2"])'
 want "no drain may follow" jq -se '.[(map(.Event) | index("crash")):] | all(.Event != "suspended")' "$tmp/run/world.ndjson"
 
 echo "a copy rejoins just before, or during, the drain of the primary"
@@ -85,4 +87,4 @@ for length in 2201ms 2400ms; do
     expect_no_match "$tmp/run/records.ndjson" '"web1".*NodeLost'
 done
 
-finish "no run has an outdated replica promoted unnoticed"
+finish "no run has an outdated replica promoted"

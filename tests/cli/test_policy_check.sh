@@ -68,6 +68,9 @@ cat >db.json <<'END'
 END
 echo '{"exclude": ["node1", "node2"]}' >spared.json
 check 1 empty.json --on db.json --against spared.json
+effect PromotionAfterFault Same # the replicas are banned while they lag
+echo '{"recover_limit": 0}' >unguarded.json
+check 1 unguarded.json --on db.json --against spared.json
 effect PromotionAfterFault LessSafe
 expect_json_wording '.Scenarios[0].Findings[] | select(.Key == "PromotionAfterFault") | .Text'
 "$CAUCUS" policy check --on db.json --node-order node3,node2,node1 --runs 200 --format json >out || :
@@ -91,10 +94,13 @@ is '.Scenarios[0].Changes | map([.Option, .NeedsReview])' '[["notify",true]]'
 expect_no_match out secret
 expect_json_wording .Text notify
 
-echo "switching off the checks fails, and overriding a guard needs a review"
+echo "switching off the checks fails, and so does weakening the service guard"
 check 1 --on pair.json --recover-limit 0
 effect ChecksAfterReturn LessSafe
-check 0 --on five.json --force-pause-and-drain
+for flag in --drain-only-for-restart --force-pause-no-drain --force-pause-and-drain; do
+    check 1 --on five.json $flag
+    effect ServiceGuard LessSafe
+done
 is '.Scenarios[0].Changes | map([.Option, .NeedsReview])' '[["force_pause_and_drain",true]]'
 
 echo "limits"

@@ -66,7 +66,7 @@ CIB_file=cib.xml crm_resource --resource db --set-parameter AUTOMATED_REGISTER -
 # shellcheck disable=SC2046 # one word each
 plan $(seq -f '--require=out<=%g' 2 7)
 printed '^Order  *a, b$'
-expect_wording out '^\(Worst case\)\? [^0-9]*timeouts'
+expect_wording out '^\(Worst case\)\? [^0-9]*not yet timed'
 expect_wording out '^Page  *[^ ]* [^ ]' # with what did not fit
 expect_wording out '^Ready: .* [0-9][0-9ms]*, .* 1h'
 

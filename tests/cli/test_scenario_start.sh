@@ -29,8 +29,8 @@ ends 0 scenario expand edited.json
 is '[.policy.max_failed_nodes, .faults[0].kind]' '[1,"no_return"]'
 new '[[2],["node1","node2"],"none"]' --nodes 2 --database
 new '[[2],["node1","node2"],"none"]' --database postgresql --nodes 2
-ends 1 verify new.json --faults 1 --fault-kinds crash --require in_sync --format json
-is '.Requirements[0].Verdict' '"FAIL"' # as for a capture of PostgreSQL
+ends 1 verify new.json --faults 1 --fault-kinds crash --require in_sync --recover-limit 0 --format json
+is '.Requirements[0].Verdict' '"FAIL"' # without bans, its replica can be promoted while it lags
 ends 0 scenario expand new.json
 is '[.roles[] | select(.with_promoted).name]' '["db-address"]'
 new '[[3,2,2],["dc1-1","dc2-1","rome1"],"none"]' --nodes 7 --sites dc1,dc2,rome --database
@@ -42,6 +42,7 @@ for expected in 2=6.6s 12=20.9s; do # the token and consensus timeouts of a defa
     is .cluster.detection "\"${expected#*=}\""
 done
 for example in "$top"/scenarios/*.json; do
+    if grep -q '"patroni": {' "$example"; then continue; fi # it has no Corosync
     case $example in */contoso-*) continue ;; esac # Windows clusters
     ends 0 scenario expand "$example"
     is '(.cluster.detection | rtrimstr("s") | tonumber) - 6.6 - 1.43 * (.nodes | length - 2) | fabs < 0.001' true

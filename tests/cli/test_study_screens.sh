@@ -80,7 +80,7 @@ fi
 echo "a comparison counts the verdicts of the rows that it leaves out"
 # compares REQUIREMENTS: all eight rows fail.
 compares() {
-    fits 1 "forecast pair.json --runs 10 --assume bad-night --vary max_failed_nodes=0..1 --vary max_retries_per_node=0..3 \
+    fits 1 "forecast pair.json --runs 10 --seed 2 --assume bad-night --vary max_failed_nodes=0..1 --vary max_retries_per_node=0..3 \
         --out compared $1"
     jq -r .Text compared/comparison.json >whole
     has_verdicts

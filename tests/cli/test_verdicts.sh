@@ -99,7 +99,7 @@ for command in forecast verify\ --fault-kinds=no_return; do
     is '[.Rows[] | .Options.soak, .Verdict]' '["5m","PASS","10m","FAIL","15m","FAIL","20m","FAIL"]'
 done
 tune 0 tune soak.json --vary soak=7m,3m
-line 1 '^Use --soak 3m: '
+line 1 '^Your limits allow --soak 3m: '
 tune 64 tune three.json --vary soak=1m,soon,2m
 
 echo "a reason never quotes equal figures"
@@ -115,8 +115,8 @@ ends 0 forecast "$@"
 line_wording 1 '^[^=]* max_parallel_nodes=1: '
 ends 0 verify "$@" --fault-kinds no_return --format json
 is '[.Rows[].NoSpareCopySeconds > 120]' '[false,true]'
-ends 0 forecast "$@" --require 'P(longer:20m)<30%'
-line_wording 1 '^[^=]* max_parallel_nodes=2: '
+ends 1 forecast "$@" --require 'P(longer:20m)<30%'
+line_wording 1 '^[^=]* rejects max_parallel_nodes=2, '
 
 echo "a run that loses quorum during its last node has not finished"
 echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "updates": [{"id": "kernel", "install": "3m", "restart": true}],

@@ -51,14 +51,14 @@ on_terminal 80 24 xterm "$scenario" --speed 1e9
 want "on a terminal: exit code must be 2, is $code" [ "$code" -eq 2 ]
 last_view >view.txt
 cat >expected <<'END'
-five  Ended, PartiallyFailed  23m15s  votes 4 of 5, quorate
+five  Ended, PartiallyFailed  17m25s  votes 4 of 5, quorate
 failed 1 of at most 1
 
-node1  Succeeded     19m5s
-node2  Succeeded       15m
+node1  Succeeded    13m15s
+node2  Succeeded      9m9s
 node3  Failed           0s  the cluster fenced the node: it was switched off
-node4  Succeeded    10m54s
-node5  Succeeded     6m49s
+node4  Succeeded      5m4s
+node5  Succeeded       59s
 END
 want "the last view stays: $(diff expected view.txt)" cmp -s expected view.txt
 want "colours" grep -q "node3  $escape\[31mFailed" seen.txt
@@ -99,9 +99,13 @@ want "--progress: the trace" grep -q 'cluster run Updating$' seen.txt
 
 # ---- many runs: their number, until they are made
 
-SHELL=/bin/sh script -qec "TERM=xterm '$plain' policy validate --on $scenario --runs 200" seen </dev/null >/dev/null
+# The count appears after a second, so the command gets more runs until it takes that long.
+for runs in 4000 40000 400000 4000000; do
+    SHELL=/bin/sh script -qec "TERM=xterm '$plain' forecast $scenario --assume typical --jobs 1 --runs $runs" seen </dev/null >/dev/null
+    ! grep -q ' runs simulated' seen || break
+done
 want "many runs are counted" grep -q ' runs simulated' seen
-want "the count is gone before the answer" grep -q "$escape\[KScenario  " seen
+want "the count is gone before the answer" grep -q "$escape\[KForecast  " seen
 
 # ---- nothing is changed by looking on
 

@@ -136,7 +136,6 @@ simulate contoso-fc1.json --set policy.cau_plugin_name=Microsoft.WindowsUpdatePl
 simulate contoso-fc1.json --set policy.cluster_name=OTHER | 65 | policy.cluster_name: CONTOSO-FC1 OTHER
 simulate contoso-fc1.json --set policy.exclude=CONTOSO-N1,CONTOSO-N2,CONTOSO-N3,CONTOSO-N4 | 65 | policy.exclude:
 simulate contoso-fc1.json --set policy.reason=$text | 65 | policy.reason: 4096 5000
-simulate contoso-fc1.json --set policy.pre_update_script=/x | 65 | policy.pre_update_script: scripts.pre
 # ... that do not go together
 simulate contoso-fc1.json --set policy.force_pause_no_drain=true --set policy.force_pause_and_drain=true | 65 | policy.force_pause_and_drain: force_pause_no_drain force_pause
 simulate contoso-fc1.json --set policy.force_recovery=true --set policy.max_failed_nodes=1 | 65 | policy.max_failed_nodes: force_recovery

@@ -150,9 +150,9 @@ int main(int argc, char **argv)
         *equals = '\0';
         arguments[count++] = (struct wire_pair){.name = argv[i], .value = equals + 1};
     }
-    int code = real_cluster_init(&cluster, argv[1], NULL, false, &why);
+    int code = real_cluster_init(&cluster, argv[1], NULL, NULL, &why);
     if (code == 0) {
-        code = real_ask_cluster(&cluster, 20000, &answer, &why);
+        code = real_discover_cluster(&cluster, 20000, &answer, &why);
     }
     if (code != 0) {
         fprintf(stderr, "conform: %s\n", why);

@@ -325,6 +325,7 @@ static void chapter_work(struct audit *a)
         expect_standby(a, SUITE_WORK, n, CAU_STANDBY_NO, "a resume");
         expect_ok(a, do_and_wait(a, on_node(CAU_ACT_RESUME, n)), "a second resume");
         expect_standby(a, SUITE_AGAIN, n, CAU_STANDBY_NO, "a second resume");
+        expect_ok(a, do_and_wait(a, on_node(CAU_ACT_BAN, n)), "lifting a ban that does not exist");
         expect_ok(a, do_and_wait(a, on_node(CAU_ACT_POST_SCRIPT, n)), "the post script");
         expect_ok(a, do_and_wait(a, on_node(CAU_ACT_GATE, n)), "the gates");
     }

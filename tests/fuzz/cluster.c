@@ -1,7 +1,7 @@
 /* corosync.conf, and the output of corosync-cmapctl, corosync-quorumtool and DRBD 8 and 9. */
-#include "real-backend/capture/corosync.h"
 #include "real-backend/coordinator/snapshot.h"
 #include "real-backend/node/storage.h"
+#include "real-backend/protocol/corosync_keys.h"
 #include "tests/fuzz/fuzz.h"
 
 static const struct wire_cluster two_nodes = {
@@ -15,7 +15,7 @@ static const struct wire_cluster two_nodes = {
 static void read_configuration(const char *text)
 {
     CAU_OWNED char *error = NULL;
-    CAU_OWNED char *keys = capture_corosync(text, &error);
+    CAU_OWNED char *keys = corosync_keys_parse(text, &error);
     assert(keys != NULL);
     if (error == NULL && *keys != '\0') {
         struct snapshot snapshot;

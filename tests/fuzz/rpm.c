@@ -42,6 +42,7 @@ static void read_advisories(struct rpm_task *task)
 {
     RPM_LIST fixes = {0};
     task->manager->fixes(task, &fixes);
+    task->manager->advisories(task, NULL, &fixes);
     if (task->manager == &dnf_manager) {
         dnf_read_updateinfo("updateinfo.xml", &task->state.installed, &fixes);
     } else {

@@ -295,6 +295,7 @@ static void effect(struct puppet *puppet, const struct cau_action *action)
     case CAU_ACT_GATE:
     case CAU_ACT_SAVE_REPORT:
     case CAU_ACT_RAISE_LEVEL:
+    case CAU_ACT_BAN:
     case CAU_ACT_KINDS:
         break;
     }
@@ -305,7 +306,7 @@ static const char *const op_words[CAU_ACT_KINDS] = {
     [CAU_ACT_SCAN] = "scan",         [CAU_ACT_STAGE] = "stage",      [CAU_ACT_INSTALL] = "install",
     [CAU_ACT_PRE_SCRIPT] = "pre",    [CAU_ACT_POST_SCRIPT] = "post", [CAU_ACT_SUSPEND] = "suspend",
     [CAU_ACT_RESTART] = "restart",   [CAU_ACT_RESUME] = "resume",    [CAU_ACT_SAVE_REPORT] = "save",
-    [CAU_ACT_RAISE_LEVEL] = "raise", [CAU_ACT_GATE] = "gate",
+    [CAU_ACT_RAISE_LEVEL] = "raise", [CAU_ACT_GATE] = "gate",        [CAU_ACT_BAN] = "ban",
 };
 
 static void take_record(struct puppet *puppet, const struct cau_record *record)

@@ -409,11 +409,10 @@ static void print_action(const struct cau_action *action, char entry[static 200]
         append(entry, "(stack stopped)");
     } else if (kind == CAU_ACT_RESUME && action->mode != CAU_FAILBACK_IMMEDIATE) {
         append(entry, "(%s)", cau_word(&cau_words_failback, action->mode));
+    } else if (kind == CAU_ACT_BAN) {
+        append(entry, "(%s)", cau_word(&cau_words_ban, action->mode));
     } else if (kind == CAU_ACT_LOCK_WRITE) {
         append(entry, "(%s)", cau_word(&cau_words_lock_phase, action->lock_want.phase));
-    }
-    if (action->hold != CAU_HOLD_KEEP) {
-        append(entry, "+%s", action->hold == CAU_HOLD_SET ? "hold" : "release");
     }
     if (action->clear_failures) {
         append(entry, "+%s", "cleanup");
@@ -436,15 +435,23 @@ static void print_action(const struct cau_action *action, char entry[static 200]
 static bool on_action(struct puppet *puppet, const struct cau_action *action, uint8_t *code,
                       cau_msec *delay)
 {
-    static const char *const names[CAU_ACT_KINDS] = {
-        [CAU_ACT_OBSERVE] = "look",      [CAU_ACT_ACK] = "ack",
-        [CAU_ACT_CANCEL] = "cancel",     [CAU_ACT_LOCK_READ] = "read",
-        [CAU_ACT_LOCK_WRITE] = "write",  [CAU_ACT_SCAN] = "scan",
-        [CAU_ACT_STAGE] = "stage",       [CAU_ACT_INSTALL] = "install",
-        [CAU_ACT_PRE_SCRIPT] = "pre",    [CAU_ACT_POST_SCRIPT] = "post",
-        [CAU_ACT_SUSPEND] = "suspend",   [CAU_ACT_RESTART] = "restart",
-        [CAU_ACT_RESUME] = "resume",     [CAU_ACT_SAVE_REPORT] = "save",
-        [CAU_ACT_RAISE_LEVEL] = "raise", [CAU_ACT_GATE] = "gate"};
+    static const char *const names[CAU_ACT_KINDS] = {[CAU_ACT_OBSERVE] = "look",
+                                                     [CAU_ACT_ACK] = "ack",
+                                                     [CAU_ACT_CANCEL] = "cancel",
+                                                     [CAU_ACT_LOCK_READ] = "read",
+                                                     [CAU_ACT_LOCK_WRITE] = "write",
+                                                     [CAU_ACT_SCAN] = "scan",
+                                                     [CAU_ACT_STAGE] = "stage",
+                                                     [CAU_ACT_INSTALL] = "install",
+                                                     [CAU_ACT_PRE_SCRIPT] = "pre",
+                                                     [CAU_ACT_POST_SCRIPT] = "post",
+                                                     [CAU_ACT_SUSPEND] = "suspend",
+                                                     [CAU_ACT_RESTART] = "restart",
+                                                     [CAU_ACT_RESUME] = "resume",
+                                                     [CAU_ACT_SAVE_REPORT] = "save",
+                                                     [CAU_ACT_RAISE_LEVEL] = "raise",
+                                                     [CAU_ACT_GATE] = "gate",
+                                                     [CAU_ACT_BAN] = "ban"};
     char entry[200] = "";
     append(entry, "%s", names[action->kind]);
     if (action->node != CAU_NO_NODE) {

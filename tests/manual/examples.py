@@ -37,7 +37,7 @@ LOCAL_TOOLS = {"cat", "cmp", "cp", "echo", "grep", "head", "jq", "ls", "mkdir", 
 LOCAL_COMMANDS = {"simulate", "scenario", "campaign", "policy", "compare", "replay", "calibrate", "man", "help",
                   "--help", "--version"}
 SCENARIO_OR_HOST = {"plan", "forecast", "verify", "tune"}
-REPORTS_OF_HOST = {"list", "show", "export", "keep"}
+REPORTS_OF_HOST = {"list", "show", "export", "audit", "keep"}
 
 
 @dataclass

@@ -13,6 +13,7 @@ WITHOUT_JSON = {
     "draws stored results again, which are JSON already": ["verify report", "tune report"],
     "controls the testbed, which `testbed status` describes": [
         f"testbed {verb}" for verb in ("up", "wait", "shell", "fault", "heal", "order", "connect", "down")],
+    "lists what it deletes for a person to confirm": ["remove"],
     "is read in another program": ["serve", "man"],
 }
 

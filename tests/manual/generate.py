@@ -270,7 +270,8 @@ def rules_page() -> str:
 
 # ---- resource agents ----
 
-EVIDENCE = {"STORAGE": "measured as [storage](STORAGE.md#drbd)", "SCORE": "proven by the agent"}
+EVIDENCE = {"STORAGE": "measured as [storage](STORAGE.md#drbd)", "SCORE": "proven by the agent",
+            "MEASURED": "measured"}
 
 
 def agents_page() -> str:
@@ -296,7 +297,7 @@ def agents_page() -> str:
                 "The [service guard](SERVICES.md) needs evidence that a replica is in sync. A service with several "
                 "instances whose agent is not listed here is reported as [at risk](SERVICES.md#services-at-risk).",
                 table(["Agent", "Software", "Replicas are", "Evidence", "Notes"], replicated),
-                "## Clones without data", "Plain clones of these agents and units need no evidence.",
+                "## Clones without data", "Clones of these agents and units need no evidence and get no ban, even if they are promotable.",
                 table(["Purpose", "Agents and units"], stateless),
                 "## Other agents", table(["Agent", "Software", "Notes"], others))
 

@@ -188,6 +188,9 @@ static void test_copy(void)
     struct scenario *s = scenario_read_file("scenarios/a-bad-night.json", NULL, &why);
     CU_ASSERT_PTR_NOT_NULL_FATAL(s);
     for (uint32_t i = 0; i < rival_count; i++) {
+        if (rival_list[i] == &rival_program) {
+            continue; /* see cli.own_policy */
+        }
         choose(rival_list[i]->name, &under_test);
         struct cau_decider_ops ops = under_test.ops;
         ops.init = keep_size;

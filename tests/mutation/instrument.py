@@ -50,7 +50,7 @@ def conditions(node, is_test=False):
 
 
 def functions(path):
-    dump = subprocess.run(["clang", "-std=c11", "-I.", "-w", "-fsyntax-only", "-Xclang",
+    dump = subprocess.run(["clang-22", "-std=c23", "-I.", "-w", "-fsyntax-only", "-Xclang",
                            "-ast-dump=json", path], check=True, stdout=subprocess.PIPE).stdout
     for node in json.loads(dump)["inner"]:
         place = node["loc"].get("expansionLoc", node["loc"])

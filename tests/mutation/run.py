@@ -170,8 +170,8 @@ def main():
     files = sorted(path for folder in FOLDERS for path in glob.glob(f"{folder}/*.c"))
     for path in set(arguments.files) - set(files):
         fail(f"{path}: expected a C file in {', '.join(FOLDERS)}")
-    if not shutil.which("clang"):
-        fail("clang is needed to find the conditions (Debian: clang)")
+    if not shutil.which("clang-22"):
+        fail("clang-22 is needed to find the conditions")
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     equivalent = read_equivalent()
     everything = write_mutants(files)

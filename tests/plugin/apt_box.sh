@@ -55,7 +55,7 @@ inside() {
 
 # ---- packages ----
 
-# preinst, postinst, postrm, conffile and place (of its file, for /usr/share/NAME) are variables
+# preinst, postinst, postrm, conffile, changelog and place (of its file, for /usr/share/NAME) are variables
 package() { # REPOSITORY NAME VERSION [CONTROL-LINE]...
     repository=$root/srv/$1 name=$2 version=$3
     shift 3
@@ -87,6 +87,10 @@ package() { # REPOSITORY NAME VERSION [CONTROL-LINE]...
         mkdir "$tree/etc"
         echo "$conffile" >"$tree/etc/$name.conf"
         echo "/etc/$name.conf" >"$tree/DEBIAN/conffiles"
+    fi
+    if [ -n "${changelog-}" ]; then
+        mkdir -p "$tree/usr/share/doc/$name"
+        printf '%s\n' "$changelog" | gzip >"$tree/usr/share/doc/$name/changelog.Debian.gz"
     fi
     dpkg-deb --root-owner-group -Znone -b "$tree" "$repository" >/dev/null
 }
@@ -155,7 +159,7 @@ prepare_runs() {
 #!/bin/sh
 case "${0##*/} $*" in
 "systemctl is-system-running") echo running ;;
-"systemctl list-"*) ;;
+"systemctl list-"* | "systemctl show "*) ;;
 *) echo "${0##*/} $*" >>/srv/asked ;;
 esac
 END

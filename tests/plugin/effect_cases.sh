@@ -117,6 +117,7 @@ cases_of_services() {
     offers "unless that is switched off" ""
     run owed --max-retries-per-node 0
     holds "a run restarts the node" grep -q reboot "$root/srv/asked"
+    holds "which is no installation" grep -q '0 of 1 node updated' "$out/report.html"
     kill "$service"
     wait $! 2>/dev/null || true
     update pending-restart

@@ -34,7 +34,7 @@ repository_add() {
 }
 
 build() { # also by variable: header (a line of the spec), posttrans, bytes (of its file), reboot (with fix), own_folder,
-    # config_flags (of its conffile)
+    # config_flags (of its conffile), cve (with fix)
     folder=/${place-usr/share/$1}
     cat >"$root/tmp/spec" <<END
 Name: $1
@@ -66,8 +66,9 @@ ${conffile:+%config${config_flags-(noreplace)} /etc/$1.conf}
 END
     inside rpmbuild -bb --quiet -D '_topdir /tmp/build' -D '_rpmdir /srv/updates' -D '__os_install_post %nil' \
         -D '_build_name_fmt %{NVRA}.rpm' /tmp/spec
-    [ -z "${fix-}" ] || advisories="${advisories-}<update type='security' version='1'><id>FIX-$1</id>
-        <title>$1</title><severity>$fix</severity><pkglist><collection>
+    [ -z "${fix-}" ] || advisories="${advisories-}<update type='security' version='1'><id>FIX-$1${cve:+-$2}</id>
+        <title>$1</title><severity>$fix</severity>
+        ${cve:+<references><reference type='cve' id='$cve' href='' title='$cve'/></references>}<pkglist><collection>
         <package name='$1' version='$2' release='1' epoch='0' arch='noarch'>
         ${reboot:+<reboot_suggested>$reboot</reboot_suggested>}</package></collection></pkglist></update>"
 }

@@ -38,6 +38,9 @@ unfit "a third kernel does not fit" '/boot has'
 sed -i 's/installonly_limit=.*/installonly_limit=2/' "$root/etc/dnf/dnf.conf"
 ask Scan
 offers "unless it takes the place of the first" kernel=3
+for version in 1 2; do mv "$root/boot/initramfs-$version-1.noarch.img" "$root/boot/initramfs-$version-1.img"; done
+ask Scan
+offers "also if the files' names lack the architecture" kernel=3
 mount -o remount,size=50% "$root/boot"
 
 # ---- SLES: /usr and /var are subvolumes of one btrfs ----

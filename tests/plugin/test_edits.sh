@@ -52,4 +52,27 @@ fi
 cp "$root/etc/lost.conf.$saved" "$root/etc/lost.conf"
 backward Scan 2
 names "but not once it has been copied back"
+
+if [ "$manager" = apt ]; then
+    given ucf # it asks dpkg for its templates
+    cp /var/lib/dpkg/info/ucf.templates "$root/var/lib/dpkg/info/"
+    web() { postinst='ucf /usr/share/web/version /etc/web.conf' build web "$1" && publish; }
+    web 1
+    by_hand web 1
+    web 2
+    upgrade 3
+    rollback 3
+    holds "a rollback restores a file of ucf" grep -qx 1-1 "$root/etc/web.conf"
+    names "and does not call it edited"
+
+    echo conf_force_conffnew=YES >"$root/etc/ucf.conf"
+    echo mine >"$root/etc/web.conf"
+    stage 4
+    while_failing cp '*/ucf-edits/*' forward Install 4
+    fails "nothing is installed if ucf would replace an edit that cannot be saved" 'cannot save .*/etc/web.conf'
+    while_failing cp '*.ucf-old' forward Install 4
+    notes "a copy that cannot be put beside its file is named" edits ucf-edits/etc/web.conf
+    forward Install 4
+    names "and the next installation puts it there" edit-replaced:/etc/web.conf.ucf-old
+fi
 [ "$failed" = 0 ]

@@ -120,6 +120,42 @@ cases_of_undo() { # COMMAND: what happens to the old versions in the repository
     refuses "or break its dependencies" "later"
 }
 
+# Two packages have resource agents that an administrator has changed.
+cases_of_changed_agents() { # COMMAND FIRST-RUN: what happens to the old versions in the repository
+    withdraw
+    agents=/usr/lib/ocf/resource.d first=$2 second=$(($2 + 1))
+    agent=$root$agents/ra$first/version
+    place=${agents#/}/ra$first build "ra$first" 1
+    place=${agents#/}/other$first build "other$first" 1
+    by_hand "ra$first" 1 "other$first" 1
+    echo mine | tee "$root$agents/other$first/version" >"$agent"
+    $1
+    place=${agents#/}/ra$first build "ra$first" 2
+    place=${agents#/}/other$first build "other$first" 2
+    publish
+    upgrade "$first"
+    notes "a replaced agent is reported" edit-replaced "$agents/ra$first/version.caucus-00000000$"
+    holds "and saved" grep -x mine "$agent.caucus-00000000"
+    holds "but not as an agent" test ! -x "$agent.caucus-00000000"
+    place=${agents#/}/ra$first build "ra$first" 3
+    publish
+    upgrade "$second"
+    check "an agent that nobody has changed is not" 'all(.[]; .note != "edit-replaced")'
+    rollback "$second" "\"Query\":\"ra$first\",\"UndoRuns\":\"$(run_id "$second")@here,$(run_id "$first")@here\""
+    succeeds "both runs are undone for one package"
+    holds "its agent has the change again" test "$(cat "$agent"*)" = mine
+    holds "but not that of a package which stays" grep '^2' "$root$agents/other$first/version"
+    notes "whose change is named again" edit-replaced "other$first/version.caucus-"
+
+    upgrade $((first + 2))
+    notes "the next update finds the change again" edit-replaced "ra$first/version.caucus-"
+    echo newer >"$agent"
+    rollback $((first + 2))
+    holds "a rollback restores the earlier change" test "$(cat "$agent")" = mine
+    holds "and saves a later one" grep -qx newer "$agent".caucus-*
+    rm "$root$agents"/*/version.caucus-*
+}
+
 # Rollbacks of some packages. lib and tool must have the same version, and so must crypto and tls.
 cases_of_selection() {
     withdraw
@@ -313,6 +349,15 @@ cases_of_rpm_undo() {
     publish
     forward Scan ''
     says "a scan predicts that an old version is lost" flaky=3 '.undo_obstacle == "no repository has flaky 1-1"'
+    packages='"keep_old":true,"must_keep_old":true'
+    forward Stage 4
+    unset packages
+    notes "a promised rollback cannot be kept" not-kept "obtained: flaky"
+    check "so that staging fails" "$result == \"failed\""
+    packages='"keep_old":true,"must_keep_old":true,"may_lack_old":true'
+    forward Stage 4
+    unset packages
+    succeeds "unless the plan has predicted that"
     forward Stage 4
     notes "staging reports it" no-undo "obtained: flaky"
     succeeds "and succeeds"

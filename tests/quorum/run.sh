@@ -42,7 +42,7 @@ done
 mount -t tmpfs -o mode=755 none "$place" || exit 77
 work=$place/vq
 mkdir "$work"
-flags="-std=c11 -O1 -Wall -Wextra -Wpedantic -Wconversion -Wshadow"
+flags="-std=c23 -O1 -Wall -Wextra -Wpedantic -Wconversion -Wshadow"
 # shellcheck disable=SC2086
 "${CC:-cc}" $flags -I. -o "$work/oracle" tests/quorum/vq_oracle.c core/quorum/*.c || exit 2
 # shellcheck disable=SC2086

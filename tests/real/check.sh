@@ -117,10 +117,6 @@ at node1 'crm_resource -r app --meta -p is-managed -v false'
 finds unmanaged "$(on node1 crm_resource -r app --locate -Q)"
 mend
 fault bans - 'crm_resource -Q -r app --ban -N node3; crm_resource --wait'
-primary=$(on node1 crm_resource -r database --locate | awk '$NF ~ /^(Promoted|Master)$/ { print $(NF - 1) }')
-create constraints "<rsc_location id='cli-prefer-database' rsc='database' node='$primary' score='INFINITY'/>"
-finds preferences "$primary"
-mend && settle
 create constraints '<rsc_ticket id="app-ticket" rsc="app" ticket="site"/>'
 finds tickets -
 on node1 cibadmin -D -X '<rsc_ticket id="app-ticket"/>'
@@ -202,7 +198,8 @@ settle
 healthy
 # These have their faults in tests/cli/.
 printf '%s\n' capabilities drains drain-waits fence-devices hana-scale-out holds managed-units qdevice sbd-disks \
-    fence-power fence-race guest-memory peer-discovery references sap-locks unmeasured unused-probes writable >>"$work/rules"
+    changed-agents links fence-power fence-race guest-memory peer-discovery references \
+    sap-locks unmeasured unused-probes writable >>"$work/rules"
 { "$caucus" check testbed --skip none 2>&1 || true; } | sed 's/.*rules are //; s/, /\n/g' | sort |
     diff - <(sort -u "$work/rules") || fail "a rule had no fault"
 say "a fault of each of $(sort -u "$work/rules" | wc -l) rules was found"

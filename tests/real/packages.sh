@@ -129,6 +129,7 @@ cp -a "$work/builder" "$work/user"
 if [ $# -gt 0 ]; then
     cp "$@" "$work/shared/"
 else
+    "$top/tests/copy_toolchain.sh" "$work/builder"
     for step in from_git build_deb build_rpm; do inside builder $step; done
 fi
 inside user use_deb

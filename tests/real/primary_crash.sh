@@ -1,14 +1,27 @@
 #!/bin/bash
-# primary_crash.sh ROW - the primary of a real pair loses power while the other node is out for its update, and a client
-# writes [SPEC 9.24, 9.25]. Downloads Debian's packages.
+# primary_crash.sh ROW - a real database loses its primary, or an administrator interferes, while a replica is outdated
+# by its node's update. A client writes, and no acknowledged write may be lost [SPEC 9.24, 9.25]. Downloads Debian's packages.
 #
-# Rows: redis (with its agent's defaults), mysql, paf (with a stopped cluster stack), mariadb, galera
-# A row has one testbed, on which each of CASES is run:
+# Pairs:         redis (with its agent's defaults), mysql, paf (with a stopped cluster stack), mariadb, galera
+# Three copies:  mysql-three, paf-three (with one synchronous standby), mariadb-three
+# A row has one testbed, on which each of CASES is run. A failed check does not end the test before the last case.
 #
-# Installing   The crash comes in that state of the other node. The primary's node is switched on once the other is back
-# Restarting   in service. The database must return by itself, and both copies must have every acknowledged write.
-# gone         The primary's node stays off. The command that `caucus status` prints must bring the database back, and the
-#              run must report the loss. This comes last, and not for agents that wait for all copies.
+# installing         The primary loses power while the replica's node installs, while it restarts, or while the replica
+# restarting         catches up. The primary's node is switched on again later, and the database must return by itself.
+# catch-up
+# killed-installing  The same after the coordinator was killed. `caucus status` must name the ban. Once the database has
+# killed-catch-up    returned, the first case resumes the run, and the second calls `caucus recover`.
+# first-sync         The primary loses power during the full copy with which Redis starts. No update may be blamed.
+# cleanup            The former primary catches up on its preferred node, and an administrator clears an old fail count.
+# move-catch-up      An administrator moves the primary to the replica that catches up.
+# move-installing    An administrator moves the primary to the third copy while the replica's node installs.
+# takeover           The primary loses power when the banned copy has just caught up, and is ahead of the third copy.
+#                    The database must return without its primary.
+# gone               The primary's node stays off. The command that `caucus status` prints must bring the database back,
+#                    and the run must report the loss. Not for agents that wait for all copies.
+#
+# `takeover` and `gone` leave a node off, so they come last. The agent mysql makes an outdated copy skip writes when its
+# primary changes or restarts. Such a copy must stay banned, and the run must fail. All other copies must get every write.
 # shellcheck disable=SC2034,SC2154 # variables are shared with the files in databases/
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
@@ -19,85 +32,184 @@ set -euo pipefail
 . "$real/databases/cluster.sh"
 # shellcheck source=tests/real/databases/client.sh
 . "$real/databases/client.sh"
+# shellcheck source=tests/real/databases/outdated.sh
+. "$real/databases/outdated.sh"
 # shellcheck source=tests/cli/advice.sh
 . "$real/../cli/advice.sh"
 advice_table=$real/../../core/driver/report/advice.def
 
-row=${1-} risk='' problem='' options=() crashes='Installing Restarting gone'
+row=${1-} options=() copies=2
+schedule='installing restarting catch-up killed-installing killed-catch-up cleanup move-catch-up gone'
 case $row in
-redis) software=redis ;;
+redis) software=redis schedule=${schedule/gone/first-sync gone} ;;
 mysql) software=mariadb ;;
-mariadb | galera) software=mariadb crashes='Installing Restarting' ;;
+mariadb | galera) software=mariadb schedule='installing restarting' ;;
 paf) software=postgres row=postgres options=(--stop-cluster-stack Always) ;;
+mysql-three) software=mariadb row=mysql copies=3 schedule=move-installing ;;
+mariadb-three) software=mariadb row=mariadb copies=3 schedule=takeover ;;
+paf-three) software=postgres row=postgres-sync schedule=takeover ;;
 *) fail "there is no row '$row'; see the top of this file" ;;
 esac
 # shellcheck source=/dev/null
 . "$real/databases/$software.sh"
-install_time=15s galera_members=2 redis_parameters=() redis_settings=$'appendonly yes\nappendfsync always'
+install_time=15s galera_members=2 mariadb_members=$copies
+redis_parameters=() redis_settings=$'appendonly yes\nappendfsync always'
 
-give_up() { # MESSAGE
-    show_run "$name"
-    outside crm_mon -1rfA >&2 || true
-    fail "$name: $1"
+cibadmin() { outside cibadmin "$@"; } # for the printed advice
+move_primary() { outside crm_resource --resource db-clone --move --promoted --node "$1" >/dev/null; } # NODE
+set_start_timeout() { cibadmin --modify --xml-text "<op id='op-start' timeout='$1'/>"; }              # DURATION
+is_copying() { replication_info "$replica" | grep 'master_sync_read_bytes:[1-9]'; }
+start_has_failed() { outside crm_mon -1 | grep "db start on $replica"; } # a new DC may know of no fail count
+
+survive_crash() {
+    crash_primary
+    replica_has NoPrimary || add_problem "the run does not report NoPrimary"
+    restart_primary
+    await_run
+    check_outcome
 }
-writes() { wc -l <"$work/$name/writes"; }
-replica_has() { recorded "$name" "\"Node\":\"$replica\".*\"$1\""; } # STATE-OR-REASON
-cibadmin() { outside cibadmin "$@"; }
 
-# Updates the replica's node until it is back in service, without its primary.
-crash_primary() { # STATE
-    local before
-    primary=$(outside crm_mon -1 | sed -n 's/.*IPaddr2.*Started //p')
-    if [ "$primary" = node1 ]; then replica=node2; else replica=node1; fi
-    [ "$1" = Restarting ] || on "$replica" dpkg --purge kernel >/dev/null 2>&1
-    run_again "$name" --out "$work/$name/run" --nodes "$replica" "${options[@]}"
-    await 600 replica_has Installing || give_up "$replica does not install"
-    before=$(writes)
-    await 120 wrote_more_than $((before + 4)) || give_up "the client cannot write"
-    if [ "$1" = Restarting ]; then
-        await 600 grep "$replica -> Restart" "$work/$name/run/trace.txt" || give_up "$replica does not restart"
-    fi
-    ! replica_has Resuming || give_up "the crash would come too late"
+case_installing() {
+    begin_update no-restart
+    require_replica_out
+    survive_crash
+}
+
+case_restarting() {
+    begin_update restart
+    await 600 grep "$replica -> Restart" "$work/$name/run/trace.txt" || give_up "$replica does not restart"
+    require_replica_out
+    survive_crash
+}
+
+case_catch_up() {
+    begin_catch_up
+    survive_crash
+}
+
+case_killed_installing() {
+    begin_update no-restart
+    kill_coordinator
+    require_replica_out
+    crash_primary
+    restart_primary
+    run_again "$name" --resume "$work/$name/run"
+    await_run
+    check_outcome
+}
+
+case_killed_catch_up() {
+    begin_catch_up
+    kill_coordinator
+    require_backlog
+    crash_primary
+    restart_primary
+    check_primary
+    [ "$row" = mysql ] || await 60 is_complete "$replica" || true # check_copies reports it
+    recover_cluster
+    check_copies
+}
+
+case_first_sync() {
+    outside sh -c "head -c 12000000 /dev/urandom | $redis -h $address -x set ballast" >/dev/null
+    set_start_timeout 30s # the start waits for the dead primary, and fencing waits for the start
+    impair throttle "$replica"
+    begin_update no-restart
+    await 120 is_copying || give_up "$replica does not begin its copy"
     "$caucus" testbed fault "$primary" crash >/dev/null
-    await 600 replica_has NoPrimary || give_up "the run does not wait for a primary"
-    before=$(writes)
-    outside crm_resource --wait --timeout 300s >/dev/null
-    ! await 15 wrote_more_than "$before" || give_up "the outdated copy takes writes"
-}
-
-primary_returns() {
-    "$caucus" testbed heal "$primary" >/dev/null
-    await 400 wrote_more_than "$(writes)" || give_up "the database does not return"
-    run_wait "$pid"
-    stop_writing
-    [ -z "$problem" ] || give_up "$problem"
-    check_json "$work/$name/run/report.json" 'all(.ClusterResult.Notes[]; .Id != "LaggingPromoted" and .Id != "Suspect")'
-    [[ $(cib constraints) != *caucus-hold-* ]] || give_up "a ban or hold is left"
+    await 120 start_has_failed || give_up "the start on $replica does not fail"
+    await 120 is_offline "$primary" || give_up "$primary is not fenced"
+    restart_primary
+    await 20 run_ended || true # the run may also wait for somebody to clear the failed start
+    set_start_timeout 600s
     outside crm_resource --cleanup >/dev/null
-    forget_updates
+    await_run
+    check_primary
+    check_run
+    save_status
+    ! grep -q '^Marked.*ServiceFailed' "$work/$name/status" || add_problem "the update is blamed"
+    check_copies
+    write_ballast 1 >/dev/null
 }
 
-primary_stays_off() {
-    "$caucus" status testbed >"$work/$name/status"
+case_cleanup() {
+    local home=$primary
+    primary=$replica replica=$home # the run moves the primary
+    cibadmin --create --scope constraints --xml-text \
+        "<rsc_location id='home' rsc='db-clone' role='Promoted' node='$home' score='100'/>"
+    on "$primary" attrd_updater --name 'fail-count-db#monitor_10000' --update 1
+    on "$primary" attrd_updater --name 'last-failure-db#monitor_10000' --update $((EPOCHSECONDS - 86400))
+    begin_catch_up
+    primary_is "$primary" || add_problem "the primary has moved before the cleanup"
+    outside crm_resource --cleanup >/dev/null
+    finish_catch_up
+    check_outcome
+}
+
+case_move_catch_up() {
+    begin_catch_up
+    move_primary "$replica"
+    finish_catch_up
+    check_outcome
+}
+
+case_move_installing() {
+    begin_update no-restart
+    move_primary "$third"
+    await 120 primary_is "$third" || give_up "the primary does not move"
+    await_run
+    check_outcome
+}
+
+# The coordinator is paused, so that it cannot lift the ban between the catch-up and the crash.
+case_takeover() {
+    begin_catch_up
+    kill -STOP "$pid"
+    repair
+    await 60 is_complete "$replica" || give_up "$replica does not catch up"
+    impair block "$third"
+    await_writes 3
+    "$caucus" testbed fault "$primary" crash >/dev/null
+    repair
+    kill -CONT "$pid"
+    await 120 is_offline "$primary" || give_up "$primary is not fenced"
+    await 180 wrote_more_than "$(writes)" || give_up "no copy takes over"
+    check_primary
+    await 60 is_complete "$third" || add_problem "$third does not follow the new primary"
+    code=none # the run may wait for the primary's node
+}
+
+case_gone() {
+    begin_update no-restart
+    require_replica_out
+    crash_primary
+    save_status
     follow ACCEPT_LOSS "$work/$name/status" 0 || give_up "the advice does not work"
-    await 300 wrote_more_than "$(writes)" || give_up "the database does not return"
+    await_writes 1
     check_exit "$name" 1
     check_json "$work/$name/run/report.json" '.ClusterResult.Items[0].Id == "LostWrites"'
-    members=("$replica") risk=accepted
-    stop_writing
+    count_lost_writes
 }
 
+read -ra schedule <<<"${CASES:-$schedule}"
+for case in "${schedule[@]}"; do
+    declare -F "case_${case//-/_}" >/dev/null || fail "there is no case '$case'; see the top of this file"
+done
 set_up
 # The copy's node must return before the primary's is fenced. Its agent would then elect it without waiting.
-[ "$row" != mariadb ] || outside crm_resource --resource fence --set-parameter pcmk_delay_base --parameter-value 30s >/dev/null
+[ "$1" != mariadb ] || outside crm_resource --resource fence --set-parameter pcmk_delay_base --parameter-value 30s >/dev/null
 remember_packages
-for crash in ${CASES:-$crashes}; do
-    name=$1-$crash
+failed=()
+for case in "${schedule[@]}"; do
+    name=$1-$case problem='' began=$SECONDS
     mkdir "$work/$name"
     start_writing
     await 180 nothing_lost || fail "$name: the replica does not follow"
-    crash_primary "${crash/gone/Installing}"
-    if [ "$crash" = gone ]; then primary_stays_off; else primary_returns; fi
-    say "$name: exit code $code, $lost of $(writes) acknowledged writes lost"
+    assign_roles
+    "case_${case//-/_}"
+    say "$name: exit code $code after $((SECONDS - began)) s, $lost of $(writes) acknowledged writes lost: ${problem:-ok}"
+    [ -z "$problem" ] || { show_run "$name"; failed+=("$case"); }
+    [[ $case = gone || $case = takeover ]] || reset_cluster
 done
+[ ${#failed[@]} = 0 ] || fail "$1: these cases have failed: ${failed[*]}"
 bed_down

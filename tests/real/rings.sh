@@ -40,7 +40,7 @@ publish() { # VERSION [LINE of the service's configuration]
 create_cluster() {
     local node
     mkdir "$work"
-    jq -n --arg name "${work##*/}" '{caucus: 1, cluster: {name: $name, quorum: {two_node: true}}, nodes: 2, updates: [],
+    jq -n --arg name "${work##*/}" '{caucus: 1, cluster: {name: $name, detection: "2.2s", quorum: {two_node: true}}, nodes: 2, updates: [],
         plugins: [{name: "apt"}], node_defaults: {shutdown: "1s", boot: "3s", startup: "1s"}}' >"$work/scenario.json"
     bed_up "$work/scenario.json"
     publish 1

@@ -6,7 +6,7 @@
 
 shop_bed_up() { # MANAGER [OPTION]...
     manager=$1
-    echo '{"caucus": 1, "cluster": {"name": "shop"}, "nodes": 3, "plugins": [{"name": "apt"}], "updates": [],
+    echo '{"caucus": 1, "cluster": {"name": "shop", "detection": "2.2s"}, "nodes": 3, "plugins": [{"name": "apt"}], "updates": [],
            "node_defaults": {"shutdown": "1s", "boot": "3s", "startup": "1s"}}' >"$work/scenario.json"
     bed_up "$work/scenario.json" --packages "$@"
 }

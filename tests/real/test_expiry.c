@@ -217,8 +217,9 @@ static bool script_answers(const struct real_cluster *cluster, const struct scen
                                    .key = wire_key(lock->owner, lock->epoch, key),
                                    .name = "pre",
                                    .text = "#!/bin/sh\nexit 0\n"};
-    const char *destination =
-        cluster->clusterless ? cluster->contacts[0] : real_cluster_destination(cluster, node);
+    const char *destination = cluster->kind == KIND_MACHINE
+                                  ? cluster->contacts[0]
+                                  : real_cluster_destination(cluster, node);
     if (real_ask(cluster, destination, &request, SOON_MS, hear, &heard, &why) != 0) {
         die("the node does not answer", why);
     }
@@ -283,7 +284,8 @@ int main(int argc, char **argv)
         die(root, "no such directory could be made");
     }
     struct real_cluster cluster;
-    if (real_cluster_init(&cluster, alone ? "local" : argv[1], NULL, alone, &why) != 0) {
+    if (real_cluster_init(&cluster, alone ? "local" : argv[1], NULL, alone ? "local" : NULL,
+                          &why) != 0) {
         die("no cluster", why);
     }
     struct real_answer answer;

@@ -4,7 +4,7 @@
 # narrow; all of it by keyboard; no network. Pictures in colour and in grey stay in DIR, for who wants to look.
 # The README's report and comparison must show their verdict and picture at 1280 by 800.
 #
-# Needs chromium (Debian) and npm, which brings axe-core and playwright-core into a folder that goes away again.
+# Needs chromium (Debian), Node.js 26 and npm, which brings axe-core and playwright-core into a folder that goes away again.
 # Exit: 0 all well, 1 not, 77 one of these is missing.
 # shellcheck source=tests/report/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

@@ -14,5 +14,6 @@ keep=$(cd "$keep" && pwd)
 for program in chromium npm node; do
     command -v "$program" >/dev/null || { echo "skipped: $program is missing"; exit 77; }
 done
-npm install --prefix "$work" --no-audit --no-fund axe-core@4.14.1 playwright-core@1 >"$work/npm" 2>&1 ||
+cp "$top/tests/report/package.json" "$work"
+npm install --prefix "$work" --no-audit --no-fund --engine-strict >"$work/npm" 2>&1 ||
     { echo "skipped: npm cannot install: $(tail -n 1 "$work/npm")"; exit 77; }

@@ -10,7 +10,7 @@ CAUCUS=tests/release.sh # for `ends`
 state=build-ci/release
 printf 'dash sh %s\n' build test extra >tests/packages.txt
 cat >CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.18)
+cmake_minimum_required(VERSION 4.4)
 project(sample NONE)
 enable_testing()
 function(sample name labels script)

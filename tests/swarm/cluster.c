@@ -201,6 +201,38 @@ static const struct row service_policy_rows[] = {
     {0},
 };
 
+/* For Patroni clusters. */
+static const struct row patroni_rows[] = {
+    {50, "synchronous_mode", "'on'|'on'|'strict'"},
+    {20, "synchronous_node_count", "2"},
+    {30, "failsafe_mode", "true"},
+    {30, "ttl", "'<20-90>s'"},
+    {30, "loop_wait", "'<1-15>s'"},
+    {30, "retry_timeout", "'<3-20>s'"},
+    {0},
+};
+
+static const struct row patroni_role_rows[] = {
+    {50, "demote", "'<1-10>s'"},
+    {50, "promote", "'<1-10>s'"},
+    {30, "stop", "'<1-60>s'"},
+    {30, "start", "'<1-60>s'"},
+    {20, "noticed_after", "'<1-10>s'"},
+    {90, "catch_up", "'<0-30>s'|'<0-300>s'"},
+    {0},
+};
+
+static const struct row patroni_policy_rows[] = {
+    {5, "may_stop", "['db']"},
+    {10, "min_instances", "['db=2']|['db=majority']"},
+    {0},
+};
+
+/* A Patroni cluster leaves out the rows of the other tables that have one of these keys. */
+static const char *const pacemaker_keys[] = {
+    "force_pause_no_drain", "maintenance", "votes",        "fencing_delay", "impaired",
+    "eligible_after",       "feature_set", "cluster_stack"};
+
 /* How Pacemaker recovers. See add_recovery_keys(). */
 static const struct row recovery_cluster_rows[] = {
     {30, "migration_limit", "1|1|<2-4>"},
@@ -271,6 +303,7 @@ struct draft {
     bool nights;              /* a bad update, and the runs that follow it */
     char earlier[256];        /* the directory of a made-up earlier run, or "" */
     bool takeover;            /* it has SAP's ASCS and ERS with ENSA1 */
+    bool patroni;
 };
 
 /* Writes one of the alternatives in `values`: see struct row. */
@@ -301,12 +334,23 @@ static void put(struct draft *d, const char *values)
     }
 }
 
+static bool is_left_out(const struct draft *d, const char *key)
+{
+    for (size_t i = 0; d->patroni && i < ARRAY_SIZE(pacemaker_keys); i++) {
+        if (strcmp(key, pacemaker_keys[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Further members of an object; `first`: it has none yet. Returns whether that is still so. */
 static bool put_rows(struct draft *d, const struct row *rows, bool first)
 {
     for (; rows->key != NULL; rows++) {
         unsigned scale = rows->percent < 50 ? d->density : 100;
-        if (roll(&d->dice) % 10000 < (uint64_t)rows->percent * scale) {
+        if (roll(&d->dice) % 10000 < (uint64_t)rows->percent * scale &&
+            !is_left_out(d, rows->key)) {
             fprintf(d->file, "%s\"%s\":", first ? "" : ",", rows->key);
             put(d, rows->values);
             first = false;
@@ -335,8 +379,14 @@ static void put_quorum(struct draft *d)
 static void put_cluster(struct draft *d)
 {
     put(d, ",'cluster':{'name':'swarm',");
-    put_quorum(d);
-    put_rows(d, cluster_rows, false);
+    if (d->patroni) {
+        put(d, "'patroni':{");
+        put_rows(d, patroni_rows, true);
+        put(d, "}");
+    } else {
+        put_quorum(d);
+        put_rows(d, cluster_rows, false);
+    }
     put(d, "},'network':{'sharing':'none'");
     put(d, chance(&d->dice, 5) ? ",'message_loss':0.0<1-9>}" : "}");
     put(d, chance(&d->dice, 15) ? ",'storage':{'resync':'<1-5>m'}|,'storage':{'resync':'<5-60>m'}"
@@ -347,9 +397,12 @@ static void put_cluster(struct draft *d)
     }
     put(d, "],'nodes':[");
     unsigned grouped = chance(&d->dice, 15) ? 70 : 8; /* a group matters only with two nodes */
+    /* etcd runs on the last nodes, and the database on the first ones. */
+    unsigned voters = d->patroni && chance(&d->dice, 60) ? 3 : d->nodes;
     for (unsigned i = 0; i < d->nodes; i++) {
         fprintf(d->file, "%s{\"name\":\"n%u\",\"site\":\"%c\"", i > 0 ? "," : "", i + 1,
                 "abc"[i % d->sites]);
+        fputs(i + voters < d->nodes ? ",\"votes\":0" : "", d->file);
         put_rows(d, node_rows, false);
         put_rows(d, d->theme->node, false);
         if (chance(&d->dice, grouped)) {
@@ -383,7 +436,11 @@ static void put_services(struct draft *d)
         /* These depend on an earlier draw, so that the seeds of past findings keep their meaning.
          */
         fprintf(d->file, "\"agent\":\"%s\",\"stateless\":%s,",
-                monitor % 8 == 3 && !outranks ? "mariadb" : "", truth(monitor == 20));
+                outranks                          ? (probed && monitor % 2 == 1 ? "mysql" : "")
+                : monitor % 8 == 3                ? "mariadb"
+                : monitor % 8 == 5 && !unmeasured ? "pgsqlms" /* a run always measures it */
+                                                  : "",
+                truth(monitor == 20));
         put(d, i == 2 && !all_promoted ? "'score':-1000,|'score':50,|'score':100,|'score':150,"
                                        : "'score':0,|'score':50,|'score':100,|'score':150,");
         put(d, chance(&d->dice, 7) ? "'catch_up':'never'}" : "'catch_up':'<0-300>s'}");
@@ -398,6 +455,25 @@ static void put_services(struct draft *d)
                 i, (first + i) % d->nodes + 1, truth(clone), start);
     }
     put(d, ",{'name':'pair','node':'n1','nodes':['n1','n2']}");
+}
+
+static void put_patroni_roles(struct draft *d)
+{
+    unsigned count = between(&d->dice, 2, d->nodes < 4 ? d->nodes : 4);
+    unsigned primary = between(&d->dice, 0, count - 1);
+    bool rejoins = chance(&d->dice, 90);
+    put(d, ",'roles':[");
+    for (unsigned i = 0; i < count; i++) {
+        fprintf(d->file,
+                "%s{\"name\":\"db%u\",\"service\":\"db\",\"node\":\"n%u\",\"promotable\":true,"
+                "\"probed\":true,\"promoted\":%s,\"rejoins\":%s,\"in_sync\":%s",
+                i > 0 ? "," : "", i, i + 1, truth(i == primary), truth(rejoins),
+                truth(i == primary || chance(&d->dice, 85)));
+        put_rows(d, patroni_role_rows, false);
+        put(d, i != primary && chance(&d->dice, 8) ? ",'score':-1}"
+                                                   : "}|}|}|,'score':50}|,'score':150}");
+    }
+    put(d, "]");
 }
 
 static void put_roles(struct draft *d)
@@ -447,7 +523,8 @@ static void put_updates(struct draft *d)
                                        : d->services          ? 20
                                                               : 0)) {
             fprintf(d->file, "},{\"id\":\"%s\"", updates[i].key);
-            put(d, updates[i].values);
+            bool is_bad = updates[i].percent == 0;
+            put(d, d->patroni && is_bad ? ",'breaks':['db']" : updates[i].values);
             put(d, d->plugins > 1 ? "|,'plugin':'b'|,'plugin':'b'" : "");
             put_rows(d, update_rows, false);
         }
@@ -455,7 +532,8 @@ static void put_updates(struct draft *d)
     if (d->nights) {
         put(d, "|},{'id':'fix','appears':'6h'");
         put(d, "},{'id':'app2',");
-        put(d, d->services && chance(&d->dice, 70)
+        put(d, d->patroni && chance(&d->dice, 50) ? "'breaks':['db']"
+               : d->services && chance(&d->dice, 70)
                    ? "'breaks':['db']|'breaks':['web']|'breaks':['pair']|'breaks':['r1']"
                    : "'fails_gate':true|'fate':'falls_back','restart':true|'fate':'fails'|"
                      "'fate':'kills','restart':true|'impairs':'units'|'impairs':'daemon'");
@@ -529,7 +607,7 @@ static void put_policy(struct draft *d)
         first = put_rows(d, tolerant_policy_rows, first);
     }
     if (d->services) {
-        first = put_rows(d, service_policy_rows, first);
+        first = put_rows(d, d->patroni ? patroni_policy_rows : service_policy_rows, first);
     }
     if (chance(&d->dice, 3)) {
         write_earlier_run(d);
@@ -579,16 +657,16 @@ __attribute__((noinline)) static char *draft(struct draft *d, uint64_t number)
     d->sites = between(&d->dice, 1, d->nodes < 3 ? d->nodes : 3);
     d->plugins = d->theme->two_plugins ? 2 : between(&d->dice, 1, 2);
     d->density = 50 * between(&d->dice, 1, 3);
-    d->services = d->nodes > 1 && chance(&d->dice, 45);
-    d->elects_late = d->services && chance(&d->dice, 20);
+    d->services = d->patroni || (d->nodes > 1 && chance(&d->dice, 45));
+    d->elects_late = d->services && !d->patroni && chance(&d->dice, 20);
     fprintf(d->file, "{\"caucus\":1,\"name\":\"swarm\",\"seed\":%u", (unsigned)(number % 1000000));
     put_cluster(d);
-    put_roles(d);
+    (d->patroni ? put_patroni_roles : put_roles)(d);
     put_updates(d);
     put_scripts(d);
     put_policy(d);
     put_coordinators(d);
-    if (d->services && chance(&d->dice, 5)) {
+    if (d->services && !d->patroni && chance(&d->dice, 5)) {
         put(d, ",'fail_counts':[{'services':['r1'],'nodes':['@'],'count':<1-4>,'age':'<1-14>h'}]");
     }
     put(d, "}");
@@ -703,6 +781,18 @@ static bool can_run(const struct scenario *scenario, char **reterr_why)
     return true;
 }
 
+/* Gives a cluster that has drawn no detection time a short one, under which more of the brief
+ * faults are noticed than under Corosync's default. Frees `text`. */
+static char *add_detection(char *text)
+{
+    const char *name = strstr(strstr(text, "\"cluster\":{"), "\"name\":");
+    if (strstr(text, "\"detection\"") == NULL) {
+        cau_replace(&text,
+                    xasprintf("%.*s\"detection\":\"2.2s\",%s", (int)(name - text), text, name));
+    }
+    return text;
+}
+
 struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
 {
     static const char *const failure_keys[] = {
@@ -712,18 +802,24 @@ struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
     struct draft d = {.dice = {.state = number * 0xD1342543DE82EF95u + 1}};
     char *why = NULL;
     d.nodes = sizes[roll(&d.dice) % (sizeof sizes / sizeof sizes[0])];
+    d.patroni = number >= SWARM_FIRST_PATRONI;
+    if (d.patroni && d.nodes < 3) { /* with two members of etcd, no node can be restarted */
+        d.nodes = d.nodes == 1 ? 2 : 3;
+    }
     d.tolerant = d.nodes >= 7 && chance(&d.dice, 30);
     d.unstable = number % 5 == 3;
-    d.failure_keys = failure_keys[number % 11 < 4 ? number % 11 : 4];
+    d.failure_keys = failure_keys[number % 11 < 4 && !d.patroni ? number % 11 : 4];
     d.takeover = number % 7 == 1;
     d.nights = number % 8 == 7;
     d.rolls_back = number % 16 == 15 || number % 24 == 4;
     d.theme = !d.tolerant && chance(&d.dice, 25)
                   ? &themes[roll(&d.dice) % (sizeof themes / sizeof themes[0])]
                   : &no_theme;
+    d.theme = d.patroni && d.theme->upgrade ? &no_theme : d.theme;
     for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
         free(why);
-        char *text = add_recovery_keys(number, add_failure_keys(&d, draft(&d, number)));
+        char *text = add_failure_keys(&d, draft(&d, number));
+        text = d.patroni ? text : add_detection(add_recovery_keys(number, text));
         struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
         remove_earlier_run(&d);
         if (scenario != NULL && can_run(scenario, &why)) {

@@ -219,6 +219,32 @@ static void draw_recovery_fault(struct placed *p, const struct scenario *cluster
     p->with_site = p->kind == FAULT_CRASH && chance(&dice, p->node_count > 1 ? 70 : 15);
 }
 
+/* Turns some faults that only hinder an installation into lag, on the node of a replica. The dice
+ * are a copy. */
+static void draw_lag_fault(struct placed *p, const struct scenario *cluster, struct dice dice)
+{
+    bool may_turn = p->kind == FAULT_DISK_FULL || p->kind == FAULT_REPOSITORY_BROKEN;
+    dice.state ^= UINT64_C(0x6c6167);
+    for (uint32_t i = 0; may_turn && i < cluster->role_count; i++) {
+        if (scenario_role_replicates(&cluster->roles[i]) && chance(&dice, 35)) {
+            p->kind = FAULT_REPLICATION_LAG;
+            p->service = cluster->roles[i].service;
+            p->nodes[0] = p->node_count == 1 ? cluster->roles[i].node : p->nodes[0];
+            return;
+        }
+    }
+}
+
+/* Turns some faults that only hinder an installation into an inhibitor. The dice are a copy. */
+static void draw_inhibitor(struct placed *p, struct dice dice)
+{
+    bool may_turn = p->kind == FAULT_DISK_FULL || p->kind == FAULT_REPOSITORY_BROKEN;
+    dice.state ^= UINT64_C(0x696e6869626974);
+    if (may_turn && chance(&dice, 25)) {
+        p->kind = FAULT_INHIBITOR;
+    }
+}
+
 void placement_add(struct placement *placement, const struct scenario *cluster,
                    const struct moments *moments, struct dice *dice)
 {
@@ -242,6 +268,11 @@ void placement_add(struct placement *placement, const struct scenario *cluster,
     draw_service_fault(p, cluster, placement->count > 1 ? &p[-1] : NULL, *dice);
     draw_migration_fault(p, cluster, *dice);
     draw_recovery_fault(p, cluster, *dice);
+    draw_lag_fault(p, cluster, *dice);
+    draw_inhibitor(p, *dice);
+    if (p->kind < SCENARIO_FAULT_KINDS && !scenario_allows_fault(cluster, p->kind)) {
+        p->kind = chance(dice, 50) ? FAULT_REPLICATION_LAG : FAULT_ISOLATE;
+    }
     if (p->kind == FAULT_COORDINATOR_DEATH && chance(dice, 40)) {
         p->part = (uint8_t)between(dice, 0, CAU_TURN_WHOLE - 1);
     }

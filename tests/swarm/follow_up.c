@@ -166,19 +166,6 @@ static uint32_t count_suspended(const struct sim_world *w)
     return count;
 }
 
-/* After a split brain the lock may be that of the side with fewer runs. A node of the other side
- * refuses work until further runs have raised the epoch again. */
-static bool has_node_ahead_of_lock(const struct sim_world *w)
-{
-    struct cau_lock lock;
-    for (uint32_t n = 0; sim_world_lock(w, &lock) && n < w->scenario->node_count; n++) {
-        if (nodes(w)[n].known_epoch > lock.epoch) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool is_done(const struct sim_world *w)
 {
     for (uint32_t n = 0; n < w->scenario->node_count; n++) {
@@ -280,7 +267,8 @@ static bool follow_advice(struct follow_up *f, const struct cau_status_run *run,
     bool changed = continued; /* its results include those of its predecessors */
     changed |=
         reports(f, run, CAU_WHY_RESTART_PENDING) && !reports(f, run, CAU_WHY_QUORUM_WOULD_BE_LOST);
-    if (run->why == CAU_WHY_LAGGING_PROMOTED) { /* compare the copies, and run again */
+    if (run->why == CAU_WHY_LAGGING_PROMOTED || run->why == CAU_WHY_COPY_NEEDS_REBUILD) {
+        /* repair the copies, and run again */
         options->policy.pause = CAU_PAUSE_AUTO; /* a forced pause turns the guard off */
         changed = true;
     }
@@ -353,7 +341,6 @@ static const struct sim_outcome_coordinator *make_runs(struct follow_up *f, stru
                          !cau_guid_equal(last->status.run, sim_play_plan(play, i)->run);
         continued |=
             count_suspended(sim_play_world(play)) < suspended; /* the cluster has changed */
-        continued |= has_node_ahead_of_lock(sim_play_world(play));
         if (last->ended && !f->upgraded_by_hand && needs_upgrade_by_hand(f, sim_play_world(play))) {
             continued = f->upgraded_by_hand = true;
             repair_feature_sets(sim_play_world(play));

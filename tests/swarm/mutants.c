@@ -253,9 +253,9 @@ BLIND_TO(role_fixed)
 BLIND_TO(lacks)
 BLIND_TO(daemons)
 BLIND_TO(monitor_failed)
-BLIND_TO(promoted_outdated)
 BLIND_TO(migration_failed)
 BLIND_TO(sbd_lost)
+BLIND_TO(inhibited)
 BLIND_TO(services)
 BLIND_TO(refusal)
 BLIND_TO(service_down)
@@ -324,12 +324,35 @@ static void step_drains_fixed(void *state, const struct cau_event *event, struct
     change_mode(ret, CAU_ACT_SUSPEND, CAU_PAUSE_AUTO, CAU_PAUSE_AND_DRAIN);
 }
 
-static void step_no_hold(void *state, const struct cau_event *event, struct cau_actions *ret)
+static void hide_bans(struct cau_node_facts *facts)
 {
-    cau_step(state, event, ret);
+    facts->banned_copy = facts->ban_due = facts->ban_wanted = facts->ban_wait = 0;
+}
+
+static void hide_bans_and_losses(struct cau_node_facts *facts)
+{
+    hide_bans(facts);
+    facts->promoted_outdated = 0;
+}
+
+static void drain_without_bans(struct cau_actions *ret)
+{
     for (uint32_t i = 0; i < ret->count; i++) {
-        ret->list[i].hold = CAU_HOLD_KEEP;
+        ret->list[i].bans_copies = false;
     }
+}
+
+static void step_no_ban(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    step_changing_facts(state, event, ret, hide_bans);
+    drain_without_bans(ret);
+}
+
+/* With bans, too few writes are lost for the swarm to find this mutant. */
+static void step_blind_unbanned(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    step_changing_facts(state, event, ret, hide_bans_and_losses);
+    drain_without_bans(ret);
 }
 
 static void step_no_spare(void *state, const struct cau_event *event, struct cau_actions *ret)
@@ -541,8 +564,9 @@ const struct mutant mutants[] = {
     {"blind to lost capabilities", "S56", init, step_no_lacks, false},
     {"blind to failed daemons", "S56", init, step_no_daemons, false},
     {"blames any daemon", "S91", init, step_blames_daemon, false},
-    {"holds no primary", "S57", init, step_no_hold, false},
+    {"lets a replica outrank the primary", "S57", init, step_no_ban, false},
     {"takes the last spare", "S59", init, step_no_spare, false},
+    {"blind to inhibitors", "S110", init, step_no_inhibited, false},
     {"blind to SBD disks", "S60", init, step_no_sbd_lost, false},
     {"passes every dry run", "S61", init, step_no_refusal, false},
     {"forgets what broke a node", "S63", init_retries_suspects, step, false},
@@ -564,8 +588,9 @@ const struct mutant mutants[] = {
     {"does not wait for a failover", "S73", init, step_no_outages, false},
     {"withholds more than the suspects", "S75", init, step_withholds_all, false},
     {"takes every replica for lagging", "S74", init, step_all_behind, false},
-    {"holds no primary after a fault", "S93", init, step_no_hold, false},
-    {"blind to lost writes", "S94", init, step_no_promoted_outdated, false},
+    {"bans no copy after a fault", "S93", init, step_no_ban, false},
+    {"bans no drained replica", "S103", init, step_no_ban, false},
+    {"blind to lost writes", "S94", init, step_blind_unbanned, false},
     {"blind to failed monitors", "S77", init, step_no_monitor_failed, false},
     {"expects no failure at a takeover", "S92", init, step_reports_takeover, false},
     {"stops for one failed monitor", "S78", init, step_blames_monitor, false},

@@ -76,7 +76,8 @@ static bool happens_anyway(const struct harm_log *log, enum harm harm,
     }
     struct sim_world *world = sim_play_world(simulation);
     sim_play_on(simulation);
-    sim_world_stop_faults(world, sim_world_now(world));
+    /* Some faults are no event, such as a slow boot. The twin needs those before the harm too. */
+    sim_world_stop_faults(world, log->first[harm].at);
     if (depends_on_quorum(log, harm, options.scenario)) {
         /* Nobody can know sooner that a vote is missing. */
         sim_play_until(simulation, sim_world_now(world) + options.scenario->detection);
@@ -89,6 +90,9 @@ static bool happens_anyway(const struct harm_log *log, enum harm harm,
         for (uint32_t i = 0; i < options.scenario->coordinator_count; i++) {
             sim_world_ended(world, i, true);
         }
+    }
+    if (!run.log.first[harm].happened) {
+        sim_play_until(simulation, end); /* the end of an installation is no timer of the world */
     }
     sim_play_end(simulation, NULL);
     return run.log.first[harm].happened;

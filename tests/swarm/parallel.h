@@ -1,7 +1,8 @@
 /* Checks that updating in parallel costs no success (L10).
  *
- * The cluster is run without its faults and deadlines: first one node at a time, and if that
- * succeeds, with several at once. The second run has to succeed too, and to keep all invariants. */
+ * The cluster is run without its faults, random failures and deadlines: first one node at a time,
+ * and if that succeeds, with several at once. The second run has to succeed too, and to keep all
+ * invariants. */
 #ifndef TESTS_SWARM_PARALLEL_H
 #define TESTS_SWARM_PARALLEL_H
 

@@ -51,7 +51,9 @@ static void repair_role(struct scenario_role *role)
 {
     bool can_be_awaited = role->probed || !(role->unmeasured || role->elects_late);
     role->managed = role->rejoins = true;
-    role->catch_up = role->catch_up == SIM_NEVER || !can_be_awaited ? 0 : role->catch_up;
+    if (role->catch_up.a == SIM_NEVER || !can_be_awaited) {
+        role->catch_up = (struct scenario_dist){.law = LAW_FIXED};
+    }
 }
 
 /* The option elects_late asserts that a replica can be promoted, which no score can show. */
@@ -152,6 +154,10 @@ bool repair_accept_lost_writes(struct sim_world *w)
         if (cau_ban_is_in_force(roles(w)[i].ban) &&
             !sim_service_up(w, w->scenario->roles[i].service)) {
             sim_copy_set_ban(w, i, CAU_BAN_WAIVED);
+            accepted = true;
+        } else if (roles(w)[i].primary_changed) { /* it is rebuilt from the primary */
+            roles(w)[i].skipped_writes = false;
+            sim_copy_set_ban(w, i, CAU_BAN_NONE);
             accepted = true;
         }
     }

@@ -21,7 +21,8 @@ void repair_feature_sets(struct sim_world *world);
  * suspended nodes, and pending restarts. */
 void repair_cluster(struct sim_play *play);
 
-/* Waives the bans of the services that still have no primary. Returns whether there was one. */
+/* Waives the bans of the services that still have no primary, and rebuilds the copies that may have
+ * skipped writes. Returns whether there was one of those. */
 bool repair_accept_lost_writes(struct sim_world *w);
 
 #endif

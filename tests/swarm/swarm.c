@@ -147,6 +147,21 @@ static bool only_role_is_left(const struct sim_outcome *outcome)
     return role->state == CAU_RUN_RESTING && role->rests_for == CAU_WHY_HAND_OVER;
 }
 
+/* Appends a finding about harm, so that a lesser one before it does not hide it. */
+static void add_harm(char finding[SWARM_FINDING_MAX], const char *harm)
+{
+    size_t used = strlen(finding);
+    if (harm[0] != '\0' && !sim_checker_names_harm(finding)) {
+        snprintf(finding + used, SWARM_FINDING_MAX - used, "%s%s", used > 0 ? "; " : "", harm);
+    }
+}
+
+void swarm_describe(const struct sim_checker *checker, char ret[SWARM_FINDING_MAX])
+{
+    snprintf(ret, SWARM_FINDING_MAX, "%s", sim_checker_first(checker));
+    add_harm(ret, sim_checker_first_harm(checker));
+}
+
 /* Runs a simulation to its end, and then its follow-up. */
 static void judge(struct cursor *cursor, struct sim_play *simulation, struct sim_checker *checker,
                   const struct listener *listener)
@@ -159,7 +174,7 @@ static void judge(struct cursor *cursor, struct sim_play *simulation, struct sim
     outcome.coordinator_count = scenario->coordinator_count;
     outcome.did_not_end &= !only_role_is_left(&outcome);
     sim_checker_end(checker, &outcome);
-    snprintf(cursor->finding, sizeof cursor->finding, "%s", sim_checker_first(checker));
+    swarm_describe(checker, cursor->finding);
     if (cursor->finding[0] == '\0' && listener->screen != NULL) {
         screen_judge_read(listener->screen, &outcome, cursor->finding, sizeof cursor->finding);
     }
@@ -228,10 +243,12 @@ static void play(struct cursor *cursor, const struct scenario *scenario, enum en
         judge(cursor, simulation, checker, &listener);
         sim_play_end(simulation, NULL);
     }
-    if (cursor->finding[0] == '\0' && engine == ENGINE_HEAP) {
+    if (engine == ENGINE_HEAP) {
+        char harm[SWARM_FINDING_MAX / 2] = "";
         follow_up_init(&follow_up, scenario); /* undoes the follow-up's repairs */
         cursor->result.counts.judged[RULE_S93] +=
-            no_harm_check(&listener.harms, &options, cursor->finding, sizeof cursor->finding);
+            no_harm_check(&listener.harms, &options, harm, sizeof harm);
+        add_harm(cursor->finding, harm);
     }
     sim_history_clear(&screen.history);
     sim_checker_free(checker);

@@ -11,7 +11,7 @@
 #include "tests/swarm/faults.h"
 #include "tests/swarm/promises.h"
 
-#define SWARM_FINDING_MAX 256
+#define SWARM_FINDING_MAX 576
 
 struct swarm {
     uint64_t first, clusters;
@@ -36,6 +36,9 @@ struct swarm_result {
 };
 
 void swarm_run(const struct swarm *swarm, struct swarm_result *ret);
+
+/* Writes the checker's first violation, and its first one about harm if that is another. */
+void swarm_describe(const struct sim_checker *checker, char ret[SWARM_FINDING_MAX]);
 
 /* The scenario of a seed as JSON; malloc'd. */
 char *swarm_scenario(uint64_t cluster, uint32_t run, const struct cau_decider_ops *decider);

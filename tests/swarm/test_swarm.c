@@ -6,10 +6,14 @@
  *     swarm.swarm CLUSTER.RUN        prints that seed as a scenario file, made as small as its
  *                                    violation allows, and the violation on standard error
  *
- * A series prints how often each rule was judged and each exemption used. It fails if a rule was
- * never judged or a known limit exceeds its ceiling; the long one also fails if an exemption was
- * never used. Without arguments, each option must also have met its invariants in promises.def.
- */
+ * Clusters from 1000000000000000 on are Patroni's.
+ *
+ * A series prints how often each rule was judged and each exemption used. It fails as gate.h says,
+ * or if a rule was never judged or a known limit exceeds its ceiling; the long one also fails if an
+ * exemption was never used. Without arguments, each option must also have met its invariants in
+ * promises.def. */
+#include "tests/swarm/cluster.h"
+#include "tests/swarm/gate.h"
 #include "tests/swarm/shrink.h"
 #include "tests/swarm/swarm.h"
 
@@ -26,52 +30,61 @@ static struct option_coverage options;   /* of the latest */
 
 static bool print_finding(void *ctx, uint64_t cluster, uint32_t run, const char *finding)
 {
-    (void)ctx;
-    printf("seed %" PRIu64 ".%u: %s\n", cluster, run, finding);
+    gate_add(ctx, cluster, finding);
+    printf("seed %" PRIu64 ".%u%s: %s\n", cluster, run, gate_is_harm(finding) ? " (harm)" : "",
+           finding);
     return true;
 }
 
-static struct swarm_result run_series(enum engine_id engine, uint64_t first, uint64_t clusters,
-                                      uint32_t runs)
+/* Returns whether the series has failed the gate. */
+static bool run_series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs,
+                       struct swarm_result *ret)
 {
+    struct gate gate = {0};
     const struct swarm swarm = {.first = first,
                                 .clusters = clusters,
                                 .runs = runs,
                                 .engine = engine,
-                                .found = print_finding};
-    struct swarm_result result;
-    swarm_run(&swarm, &result);
-    printf("%s: clusters %" PRIu64 "..%" PRIu64 ", %" PRIu64 " runs, %" PRIu64 " broken\n",
-           engine_name(engine), first, first + clusters - 1, result.runs, result.broken);
-    counts_add(&counts, &result.counts);
-    options = result.options;
-    return result;
+                                .found = print_finding,
+                                .ctx = &gate};
+    swarm_run(&swarm, ret);
+    bool fails = !gate_passes(&gate, ret->runs);
+    printf("%s%s: clusters %" PRIu64 "..%" PRIu64 ", %" PRIu64 " runs, %" PRIu64
+           " with harm; clusters with other findings: %" PRIu64 ", ceiling %" PRIu64 "\n",
+           fails ? "FAILED: " : "", engine_name(engine), first, first + clusters - 1, ret->runs,
+           gate.harmful_runs, gate.other_clusters, gate_ceiling(ret->runs));
+    counts_add(&counts, &ret->counts);
+    options = ret->options;
+    return fails;
 }
 
-/* Returns the number of broken runs and exceeded ceilings. The ceilings do not apply under
+/* Returns the number of failures. The ceilings of the known limits do not apply under
  * tests/fresh.sh: all runs of an odd cluster meet its limit, so a few of them exceed a ceiling. */
 static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs)
 {
-    struct swarm_result result = run_series(engine, first, clusters, runs);
+    struct swarm_result result;
+    uint64_t failures = run_series(engine, first, clusters, runs, &result);
     if (getenv("CAUCUS_FRESH") != NULL) {
-        return result.broken;
+        return failures;
     }
-    return result.broken + counts_check_ceilings(&result.counts, result.runs, runs);
+    return failures + counts_check_ceilings(&result.counts, result.runs, runs);
 }
 
-/* Continues the long series until every exemption is used. Returns the number of broken runs. */
+/* Continues the long series until every exemption is used. Returns the number of failures. */
 static uint64_t search_unused_exemptions(void)
 {
     uint64_t broken = 0, next = LONG_CLUSTERS;
+    struct swarm_result result;
     for (unsigned i = EXEMPT_NONE + 1; i < SIM_EXEMPTIONS; i++) {
         for (; counts.used[i] == 0 && next < 10000; next += 100) {
-            broken += run_series(ENGINE_HEAP, next, 100, LONG_RUNS).broken;
+            broken += run_series(ENGINE_HEAP, next, 100, LONG_RUNS, &result);
         }
     }
     return broken;
 }
 
-/* Clusters that once broke a rule. Stored scenarios would miss L9, L10 and the last screen. */
+/* Clusters that once broke a rule. Stored scenarios would miss L9, L10 and the last screen. The
+ * ceilings of the known limits are rates, which say nothing about one cluster. */
 static uint64_t repeat_findings(void)
 {
     static const uint64_t clusters[] = {
@@ -89,11 +102,12 @@ static uint64_t repeat_findings(void)
         422988715151, 110,  1005, 1136, 1606, 1819,      4729,      6022,         6886,
         639,          5333, 5591, 6655, 5415, 350974164, 350974331, 350974783,    350975412};
     uint64_t broken = 0;
+    struct swarm_result result;
     for (size_t i = 0; i < sizeof clusters / sizeof *clusters; i++) {
-        broken += series(ENGINE_HEAP, clusters[i], 1, 25);
+        broken += run_series(ENGINE_HEAP, clusters[i], 1, 25, &result);
     }
     for (size_t i = 0; i < sizeof of_long_series / sizeof *of_long_series; i++) {
-        broken += series(ENGINE_HEAP, of_long_series[i], 1, LONG_RUNS);
+        broken += run_series(ENGINE_HEAP, of_long_series[i], 1, LONG_RUNS, &result);
     }
     return broken;
 }
@@ -133,7 +147,7 @@ static int run_arguments(int argc, char **argv)
         runs < INT32_MAX) {
         uint64_t broken = series(ENGINE_HEAP, first, last - first + 1, (uint32_t)runs);
         counts_print(&counts);
-        return counts_check_rules(&counts) > 0 || broken > 0;
+        return counts_check_rules(&counts, first >= SWARM_FIRST_PATRONI) > 0 || broken > 0;
     }
     if (argc == 2 && read_number(&seed, ".", &first) && read_number(&seed, "", &runs) &&
         runs < INT32_MAX) {
@@ -153,6 +167,8 @@ int main(int argc, char **argv)
     uint64_t broken = is_long ? series(ENGINE_HEAP, 0, LONG_CLUSTERS, LONG_RUNS)
                               : series(ENGINE_HEAP, 0, 480, 10);
     unsigned gaps = promises_check(&options);
+    broken += is_long ? series(ENGINE_HEAP, SWARM_FIRST_PATRONI, 500, LONG_RUNS)
+                      : series(ENGINE_HEAP, SWARM_FIRST_PATRONI, 200, 10);
     broken += repeat_findings();
 #if CAUCUS_WITH_SIMGRID
     sim_simgrid_preload();
@@ -161,7 +177,7 @@ int main(int argc, char **argv)
     if (broken > 0) {
         printf("`%s CLUSTER.RUN > FILE` writes a seed as a scenario\n", argv[0]);
     }
-    gaps += counts_check_rules(&counts);
+    gaps += counts_check_rules(&counts, false);
     /* Some exemptions are needed once in a million runs. The regression cases keep such runs. */
     broken += swarm_count_files("scenarios/cases/*.json", &counts);
     broken += is_long ? search_unused_exemptions() : 0;

@@ -14,6 +14,7 @@
 #   words     nothing unfinished
 #   calls     calls that are not made here, each with what to do instead (calls.txt)
 #   digests   each time in the state of a simulation is in its digest, or has a reason (digests.txt)
+#   inputs    both backends set each input of the service guard, or have a reason (inputs.txt)
 #   functions no script that reads tests/lib/*.sh defines one of its functions again
 #   spec      each rule cited exists in core/SPEC.md, each rule is cited by a test
 #
@@ -252,12 +253,17 @@ check_spec() {
         }' core/SPEC.md
 }
 
+check_inputs() {
+    find core/services/services.h core/services/evidence.h real-backend/coordinator sim/world \
+        -name '*.[ch]' 2>/dev/null | sort | xargs awk -f "$here/inputs.awk" tests/tidy/inputs.txt
+}
+
 case $what in
 symbols | circles)
     [ -s "$top" ] || { echo "check.sh: no archive $top" >&2; exit 2; }
     looked="$top"
     ;;
-arrows | headers | switches | lengths | folders | format | words | calls | reasons | digests | functions | spec)
+arrows | headers | switches | lengths | folders | format | words | calls | reasons | digests | inputs | functions | spec)
     cd "$top"
     looked="$(code | wc -l) files"
     [ "$(code | wc -l)" -gt 0 ] || { echo "check.sh: no sources under $top" >&2; exit 2; }

@@ -9,7 +9,7 @@ mask_wording '/^Covered/s/[0-9][0-9,]+ /N /g' # these counts change with the cor
 
 # A restart keeps a node's vote away for 100 s, and a drain moves db in 10 s.
 cat >three.json <<'END'
-{"caucus": 1, "cluster": {"name": "three"}, "nodes": 3,
+{"caucus": 1, "cluster": {"name": "three", "detection": "2.2s"}, "nodes": 3,
  "node_defaults": {"shutdown": "10s", "boot": "88s", "startup": "0s"},
  "roles": [{"name": "db", "node": "node1", "stop": "4s", "start": "6s"}],
  "updates": [{"id": "kernel", "install": "1m", "restart": true, "failure": 0.5}],

@@ -4,11 +4,12 @@
 . tests/golden/rig.sh
 without_pictures
 CAUCUS=$plain
+shop=$PWD/scenarios/shop.json
 cd "$tmp" || exit 1
 
 # web fails over in 2.2 s of detection, 5 s of fencing and a start of 3 s.
 cat >base.json <<'END'
-{"caucus": 1, "cluster": {"name": "five"}, "nodes": 5, "node_defaults": {"fence_needs": "nothing"},
+{"caucus": 1, "cluster": {"name": "five", "detection": "2.2s"}, "nodes": 5, "node_defaults": {"fence_needs": "nothing"},
  "roles": [{"name": "web", "node": "node1"}],
  "updates": [{"id": "kernel", "restart": true, "nodes": ["node1", "node3"]}]}
 END
@@ -92,7 +93,8 @@ cat >base.json <<'END'
            {"name": "db2", "service": "db", "node": "node2", "promotable": true, "probed": true, "catch_up": "1m"}],
  "updates": [{"id": "kernel", "restart": true}]}
 END
-search 1 . --fault-kinds crash --require in_sync
+search 0 . --fault-kinds crash --require in_sync
+search 1 '.policy.recover_limit = 0' --fault-kinds crash --require in_sync # that turns the bans off
 expect_json out '.Cases[0] | .Harm == "StalePromotion" and .WithRun.StalePromotion and (.WithoutRun.StalePromotion | not)'
 for command in plan forecast; do
     ends 0 $command s.json --jobs 1 --runs 10
@@ -100,4 +102,9 @@ for command in plan forecast; do
 done
 # An agent that scores only replicas in sync promotes none that is behind.
 search 0 'del(.roles[].probed)' --fault-kinds crash --require in_sync
+for nodes in 2 3 5; do
+    "$CAUCUS" scenario new --nodes $nodes --database postgresql >starter.json
+    ends 0 verify starter.json --faults 1 --fault-kinds crash --require in_sync --jobs 1
+done
+ends 0 verify "$shop" --faults 1 --fault-kinds crash --require in_sync --jobs 1
 finish "the search finds slow, failed and outdated recoveries"

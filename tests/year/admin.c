@@ -282,7 +282,7 @@ static char *describe_progress(const struct sim_world *w)
         }
     }
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
-        cau_text_printf(&text, "%d", roles(w)[i].hold_unconfirmed);
+        cau_text_printf(&text, "%d", roles(w)[i].ban);
     }
     return cau_text_take(&text);
 }

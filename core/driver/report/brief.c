@@ -90,12 +90,19 @@ static char *format_verdict(const struct cau_report *report, const struct cau_it
         cau_text_printf(&text, "%s after %s", report->status,
                         cau_format_stored_duration(report->duration, (char[32]){0}));
     }
-    if (items->node_count > 0) {
-        cau_text_printf(&text, ", %zu of %zu node%s %s", items->nodes_complete, items->node_count,
+    /* A node that has left updates out may only seem to have had none. */
+    size_t current = report->left_out.count == 0 ? items->nodes_current : 0;
+    if (current > 0 && current == items->node_count) {
+        cau_text_say(&text, ", nothing to install");
+    } else if (items->node_count > 0) {
+        cau_text_printf(&text, ", %zu of %zu node%s %s", items->nodes_changed, items->node_count,
                         items->node_count == 1 ? "" : "s",
                         report->rollback ? "rolled back" : "updated");
     }
     cau_text_say(&text, cau_context_scope(items->context));
+    if (current > 0 && current < items->node_count) {
+        cau_text_printf(&text, ", %zu had nothing to install", current);
+    }
     cau_text_say(&text, report->left_out.count > 0 ? ", some updates left out" : "");
     return cau_plain_line(cau_text_take(&text));
 }

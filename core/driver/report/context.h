@@ -5,6 +5,7 @@
  *     "Marks": [{Node, Reason, Undone, Suspects}]     as in `caucus status --format json`;
  *                                                     a simulation may add UndoRefused
  *     "Warnings": ["..."]
+ *     "Patroni": true                                 the cluster is of that kind
  *     "Simulation": {
  *         "Faults": ["site west lost power at 40m"],
  *         "FailedAttempts": 1,                                    so many of those, at the end

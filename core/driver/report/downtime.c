@@ -66,14 +66,14 @@ int cau_service_change_write(struct cau_sink *sink, const struct cau_service_cha
     return sink->write(sink, line.data, line.size);
 }
 
-int cau_service_note_write(struct cau_sink *sink, cau_msec at, const char *message)
+int cau_service_note_write(struct cau_sink *sink, cau_msec at, const char *id, const char *message)
 {
     char time[32];
     CAU_TEXT(line);
     struct json_writer json = {.out = &line, .layout = JSON_COMPACT};
     json_begin_object(&json, NULL);
     json_put_string(&json, "Timestamp", cau_word_time(at, time));
-    json_put_string(&json, CAU_SERVICE_MOVED, message);
+    json_put_string(&json, id, message);
     json_end(&json);
     cau_text_say(&line, "\n");
     return sink->write(sink, line.data, line.size);
@@ -93,11 +93,6 @@ static int write_list(struct cau_sink *sink, cau_msec at, const char *key,
     return sink->write(sink, line.data, line.size);
 }
 
-int cau_service_holds_write(struct cau_sink *sink, cau_msec at, const struct strv *messages)
-{
-    return write_list(sink, at, CAU_PRIMARY_HELD, messages);
-}
-
 int cau_service_canary_write(struct cau_sink *sink, cau_msec at, const struct strv *services)
 {
     return write_list(sink, at, "CanaryRuns", services);
@@ -110,23 +105,6 @@ static void parse_canary(struct cau_service_log *log, const cJSON *line)
     JSON_FOR_EACH (service, services) {
         if (cJSON_IsString(service)) {
             strv_add_once(&log->on_canary, service->valuestring);
-        }
-    }
-}
-
-static void parse_holds(struct cau_service_log *log, const cJSON *line)
-{
-    const cJSON *messages = json_get_array(line, CAU_PRIMARY_HELD);
-    cau_msec at;
-    if (messages == NULL || !cau_parse_time(json_get_string(line, "Timestamp", ""), &at) ||
-        at < log->holds_at) {
-        return;
-    }
-    log->holds_at = at;
-    strv_clear(&log->holds);
-    JSON_FOR_EACH (message, messages) {
-        if (cJSON_IsString(message)) {
-            strv_add(&log->holds, message->valuestring);
         }
     }
 }
@@ -177,17 +155,22 @@ static void add_change(struct cau_service_log *log, struct cau_service_change ch
     *ARRAY_APPEND(log->changes, log->count) = change;
 }
 
+static void parse_note(struct strv *messages, const cJSON *line, const char *id)
+{
+    const char *message = json_get_string(line, id, NULL);
+    if (message != NULL) {
+        strv_add_once(messages, message);
+    }
+}
+
 void cau_service_log_parse(struct cau_service_log *ret, const char *text)
 {
     *ret = (struct cau_service_log){.lines = cJSON_CreateArray()};
     const char *end = text + strlen(text);
     for (cJSON *line = NULL; json_next_line(&text, end, &line);) {
         struct cau_service_change change;
-        const char *note = json_get_string(line, CAU_SERVICE_MOVED, NULL);
-        if (note != NULL) {
-            strv_add_once(&ret->notes, note);
-        }
-        parse_holds(ret, line);
+        parse_note(&ret->moves, line, CAU_SERVICE_MOVED);
+        parse_note(&ret->gaps, line, CAU_DOWNTIME_UNKNOWN);
         parse_canary(ret, line);
         if (!parse_change(line, &change)) {
             continue;
@@ -209,9 +192,9 @@ void cau_service_log_parse(struct cau_service_log *ret, const char *text)
 void cau_service_log_clear(struct cau_service_log *log)
 {
     free(log->changes);
-    strv_clear(&log->notes);
+    strv_clear(&log->moves);
+    strv_clear(&log->gaps);
     strv_clear(&log->on_canary);
-    strv_clear(&log->holds);
     cJSON_Delete(log->lines);
     *log = (struct cau_service_log){0};
 }

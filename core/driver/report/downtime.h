@@ -9,7 +9,7 @@
  *     {"Timestamp":T,"Service":"ip","State":"Up","Node":"n2","AddressOf":"db"}
  *     {"Timestamp":T,"Service":"db","Operation":"promote","Node":"n2","Duration":D}   real runs
  *     {"Timestamp":T,"ServiceMoved":"..."}       real runs; becomes one of the report's "Notes"
- *     {"Timestamp":T,"PrimaryHeld":["..."]}      likewise, but only the latest such line
+ *     {"Timestamp":T,"DowntimeUnknown":"..."}    likewise
  *     {"Timestamp":T,"CanaryRuns":["db"]}        a note names the services that no such line has
  *
  * "AtLeast":true on a failure means that it is dated from when the cluster noticed it. The outage
@@ -57,12 +57,12 @@
 
 #include <stdint.h>
 
-#define CAU_SERVICES_FILE   "services.ndjson"
-#define CAU_SERVICE_MOVED   "ServiceMoved"
-#define CAU_PRIMARY_HELD    "PrimaryHeld"
-#define CAU_NOT_ON_CANARY   "NotOnCanary"
-#define CAU_CLIENT_RECOVERY "ClientRecovery"
-#define CAU_DOWN_AT_START   "DownAtStart"
+#define CAU_SERVICES_FILE    "services.ndjson"
+#define CAU_SERVICE_MOVED    "ServiceMoved"
+#define CAU_DOWNTIME_UNKNOWN "DowntimeUnknown"
+#define CAU_NOT_ON_CANARY    "NotOnCanary"
+#define CAU_CLIENT_RECOVERY  "ClientRecovery"
+#define CAU_DOWN_AT_START    "DownAtStart"
 
 /* The cause of the outage that a change begins, continues or ends. */
 enum cau_anomaly {
@@ -105,11 +105,8 @@ struct cau_service_change {
 /* Appends one line of services.ndjson. Returns 0 or -errno. */
 int cau_service_change_write(struct cau_sink *sink, const struct cau_service_change *change);
 
-/* Appends the message about a move that Caucus did not ask for. Returns 0 or -errno. */
-int cau_service_note_write(struct cau_sink *sink, cau_msec at, const char *message);
-
-/* Appends the messages about all holds that exist now. Returns 0 or -errno. */
-int cau_service_holds_write(struct cau_sink *sink, cau_msec at, const struct strv *messages);
+/* Appends a note. `id` is CAU_SERVICE_MOVED or CAU_DOWNTIME_UNKNOWN. Returns 0 or -errno. */
+int cau_service_note_write(struct cau_sink *sink, cau_msec at, const char *id, const char *message);
 
 /* Appends the services that run on a canary when it has succeeded. Returns 0 or -errno. */
 int cau_service_canary_write(struct cau_sink *sink, cau_msec at, const struct strv *services);
@@ -119,11 +116,9 @@ int cau_service_canary_write(struct cau_sink *sink, cau_msec at, const struct st
 struct cau_service_log {
     struct cau_service_change *changes;
     size_t count;
-    struct strv notes;     /* distinct messages */
-    struct strv holds;     /* the latest messages about holds */
-    struct strv on_canary; /* services that a canary ran */
+    struct strv moves, gaps; /* the distinct messages of the two kinds of notes */
+    struct strv on_canary;   /* services that a canary ran */
     bool has_canary;
-    cau_msec holds_at;
     struct cJSON *lines; /* holds their texts */
 };
 

@@ -500,8 +500,8 @@ void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *ser
     if (log.count == 0 || course->count == 0) {
         return;
     }
-    add_notes(result, CAU_SERVICE_MOVED, &log.notes);
-    add_notes(result, CAU_PRIMARY_HELD, &log.holds);
+    add_notes(result, CAU_SERVICE_MOVED, &log.moves);
+    add_notes(result, CAU_DOWNTIME_UNKNOWN, &log.gaps);
     add_canary_note(result, &log);
     cau_msec earliest = CAU_NEVER, latest = NONE;
     for (size_t i = 0; i < log.count; i++) {

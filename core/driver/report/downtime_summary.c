@@ -169,7 +169,7 @@ void cau_downtime_print(FILE *file, const struct cau_downtime *downtime, bool at
     bool forecasts = false;
     if (listed == 0) {
         const char *verdict =
-            at_risk ? "\nPacemaker showed no outage, but a service at risk may have lost data.\n"
+            at_risk ? "\nThe cluster showed no outage, but a service at risk may have lost data.\n"
             : downtime->down_at_start ? "\nThere was no new outage.\n"
                                       : "\nNo service was interrupted.\n";
         fputs(downtime->count > 0 ? verdict : "", file);

@@ -28,17 +28,31 @@ bool items_are_innocent(const struct item_sources *from)
     return from->simulation != NULL && json_count(json_get(from->simulation, "BadUpdates")) == 0;
 }
 
-/* Without a mark, a real run clears the updates only if no node has failed that got them, or if
- * such nodes were lost together with others. */
-static bool may_be_an_update(const struct cau_report *report)
+/* Returns whether an update could have caused the node's error. `any_updated`: this run or, by the
+ * marks, an earlier one has changed some node. */
+static bool may_stem_from_update(const struct cau_node_result *node, bool any_updated)
 {
-    bool possible = !report->standing.observed || report->rollback ||
+    int why = node->error.why;
+    if (cau_reason_has(why, CAU_REASON_DRAIN_REFUSED) || why == CAU_WHY_ROLE_FIXED) {
+        return node->changed; /* the guard has only refused a drain, and nothing has failed */
+    }
+    if (cau_reason_has(why, CAU_REASON_NAMES_SERVICE)) {
+        return any_updated; /* the service may have failed on the node to which it moved */
+    }
+    return node->changed && node->has_failed && why != CAU_WHY_NODE_LOST &&
+           why != CAU_WHY_WOULD_NOT_RETURN && why != CAU_WHY_STANDBY_ENDED;
+}
+
+static bool may_be_an_update(const struct cau_report *report, unsigned marks)
+{
+    bool any_updated = marks != 0;
+    for (size_t i = 0; i < report->node_count; i++) {
+        any_updated |= report->nodes[i].changed;
+    }
+    bool possible = (any_updated && !report->standing.observed) || report->rollback ||
                     report->error.why == CAU_WHY_SUSPECT_UPDATE;
     for (size_t i = 0; i < report->node_count; i++) {
-        const struct cau_node_result *node = &report->nodes[i];
-        possible |= cau_reason_has(node->error.why, CAU_REASON_NAMES_SERVICE) ||
-                    (node->changed && node->has_failed && node->error.why != CAU_WHY_NODE_LOST &&
-                     node->error.why != CAU_WHY_WOULD_NOT_RETURN);
+        possible |= may_stem_from_update(&report->nodes[i], any_updated);
     }
     return possible;
 }
@@ -83,8 +97,9 @@ static enum cau_item_id judge_real(const struct cau_report *report, unsigned mar
     if (cau_any_node_failed_for(report, CAU_WHY_UPDATE_FAILED)) {
         return CAU_ITEM_PACKAGE_POSSIBLE;
     }
-    return (marks & 1u << CAU_MARK_UNKNOWN) || may_be_an_update(report) ? CAU_ITEM_UPDATE_POSSIBLE
-                                                                        : CAU_ITEM_UPDATE_UNLIKELY;
+    return (marks & 1u << CAU_MARK_UNKNOWN) || may_be_an_update(report, marks)
+               ? CAU_ITEM_UPDATE_POSSIBLE
+               : CAU_ITEM_UPDATE_UNLIKELY;
 }
 
 void items_add_blame(const struct item_sources *from)
@@ -94,8 +109,11 @@ void items_add_blame(const struct item_sources *from)
     bool succeeded = streq(from->report->status, cau_word_status(CAU_STATUS_SUCCEEDED));
     bool simulated = from->simulation != NULL;
     if (!(marks & (1u << CAU_MARK_SUSPECT | 1u << CAU_MARK_UNDONE))) {
-        /* A run that was refused has nothing to judge. */
-        if (!succeeded && (simulated || from->report->node_count > 0)) {
+        /* A run that was refused, or that a request or a deadline has ended, has nothing to judge.
+         */
+        bool has_cause = from->report->node_count > 0 &&
+                         !cau_reason_has(from->report->first_cause.why, CAU_REASON_CANCELS_RUN);
+        if (!succeeded && (simulated || has_cause)) {
             CAU_ADD(from->items,
                     simulated ? judge_simulated(from) : judge_real(from->report, marks), 0);
         }

@@ -125,6 +125,7 @@ static void add_report(const struct item_sources *from, const struct cau_report 
     if (report == from->report) {
         items_add_blame(from);
     }
+    items_add_retries(from->items, report);
     add_downtime(from, report);
     add_notes(from, report);
     add_remarks(from->items, report);
@@ -139,11 +140,22 @@ static void add_lost_writes(struct cau_items *items, const struct cau_report *re
     }
 }
 
+static void add_banned_copies(struct cau_items *items, const struct cau_standing *standing)
+{
+    for (size_t i = 0; i < standing->ban_count; i++) {
+        const struct cau_banned_copy *ban = &standing->bans[i];
+        if (!ban->is_promoted) {
+            CAU_ADD(items, CAU_ITEM_CANNOT_TAKE_OVER, .node = ban->node, .service = ban->service);
+        }
+    }
+}
+
 void items_add_events(const struct item_sources *from)
 {
     struct cau_items *items = from->items;
     add_lost_writes(items, from->report); /* before all else [SPEC 9.25] */
     add_lost_writes(items, from->last);
+    add_banned_copies(items, &from->last->standing);
     items_add_simulated(from, CAU_ITEM_BAD_UPDATE, "BadUpdates", FAULTS_KEPT);
     items_add_simulated(from, CAU_ITEM_FAULT, "Faults", FAULTS_KEPT);
     items_add_simulated(from, CAU_ITEM_OTHER_RUN, "OtherRuns", 0);

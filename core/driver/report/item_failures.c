@@ -2,6 +2,8 @@
 #include "core/driver/report/item_sources.h"
 #include "core/mark.h"
 
+#include <sys/param.h>
+
 #define UPDATES_LISTED 3u
 
 static const enum cau_item_id reason_steps[CAU_WHYS] = {
@@ -28,7 +30,7 @@ static bool is_back(const struct item_sources *from, struct cau_failure_report f
         CAU_CONDITIONS_ABSENT | CAU_CONDITION_UNREACHABLE | CAU_CONDITION_SUSPENDED;
     int why = failure.why;
     bool was_away = cau_why_is_late_return(why) || why == CAU_WHY_NODE_CRASHED ||
-                    why == CAU_WHY_OFFLINE_AT_START || why == CAU_WHY_DRAIN_FENCED ||
+                    cau_why_is_absence_at_start(why) || why == CAU_WHY_DRAIN_FENCED ||
                     (cau_reason_has(why, CAU_REASON_NODE_DOWN) && why != CAU_WHY_NODE_UNCLEAN);
     return was_away && standing->observed && !standing->no_quorum && !standing->unsettled &&
            node->json != NULL && (node->conditions & away) == 0;
@@ -55,6 +57,9 @@ static enum cau_item_id choose_step(const struct item_sources *from,
     }
     if (is_late && is_back(from, failure)) {
         return CAU_ADVICE_EXPLAIN_DELAY;
+    }
+    if (failure.why == CAU_WHY_UNREACHABLE_AT_START && is_back(from, failure)) {
+        return CAU_ADVICE_NONE;
     }
     if ((cau_report_node(report, failure.node)->conditions & advised) != 0 ||
         (is_late && from->simulation != NULL)) { /* which has no console */
@@ -121,7 +126,7 @@ static struct strv list_lost_nodes(const struct cau_report *report)
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         if ((node->conditions & CAU_CONDITION_DOWN) != 0 &&
-            node->error.why != CAU_WHY_OFFLINE_AT_START && node->error.why != CAU_WHY_EXCLUDED) {
+            !cau_why_is_absence_at_start(node->error.why) && node->error.why != CAU_WHY_EXCLUDED) {
             strv_add(&lost, node->name);
         }
     }
@@ -286,5 +291,37 @@ void items_add_failures(const struct item_sources *from, const struct cau_report
     }
     if (report->interrupted) {
         add_interruption(from->items, report);
+    }
+}
+
+/* Returns whether the node's error has led to a retry, and is not reported as a failure anyway. */
+static bool was_retried(const struct cau_node_result *node, const cJSON *error,
+                        struct cau_failure_report failure)
+{
+    /* A scan or download before the node's turn has the number 0, but is its first attempt. */
+    int64_t attempt = MAX(json_get_int(error, "Attempt", node->attempts), 1);
+    /* A drain is repeated within its attempt. */
+    bool drained_later = failure.why == CAU_WHY_SUSPEND_FAILED && node->changed;
+    bool has_own_item = cau_reason_has(failure.why, CAU_REASON_REMARK) ||
+                        failure.why == CAU_WHY_FAILBACK_INCOMPLETE ||
+                        streq(failure.id, node->error.id) ||
+                        streq(failure.id, node->service_failure.id);
+    return (attempt < node->attempts || drained_later) && !has_own_item;
+}
+
+void items_add_retries(struct cau_items *items, const struct cau_report *report)
+{
+    for (size_t i = 0; i < report->node_count; i++) {
+        const struct cau_node_result *node = &report->nodes[i];
+        STRV reasons = {0};
+        JSON_FOR_EACH (error, node->transient_errors) {
+            const struct cau_failure_report failure = cau_report_failure(error, node->name);
+            if (was_retried(node, error, failure) && !strv_contains(&reasons, failure.id)) {
+                CAU_OWNED char *event = event_of(failure);
+                strv_add(&reasons, failure.id);
+                CAU_ADD(items, CAU_ITEM_RETRIED, .node = node->name, .reason = failure.id,
+                        .detail = event, .extra = failure.detail);
+            }
+        }
     }
 }

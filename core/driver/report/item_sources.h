@@ -14,6 +14,8 @@ struct item_sources {
 
 /* item_failures.c adds what went wrong in one of the two reports, and the steps that answer it. */
 void items_add_failures(const struct item_sources *from, const struct cau_report *report);
+/* It also adds the failures that a retry has overcome, with one item for each reason. */
+void items_add_retries(struct cau_items *items, const struct cau_report *report);
 void items_add_blame(const struct item_sources *from);     /* item_blame.c */
 void items_add_events(const struct item_sources *from);    /* item_events.c: these two, and more */
 void items_add_end_state(const struct item_sources *from); /* item_state.c */

@@ -1,5 +1,6 @@
 /* The items for how a cluster stands: now, or at the end of a run. */
 #include "core/driver/report/item_sources.h"
+#include "core/driver/restart_update.h"
 #include "core/driver/times.h"
 
 #define EDITS_LISTED    5u
@@ -31,7 +32,10 @@ static void add_mark(struct cau_items *items, const char *node, unsigned repeats
 static void add_ban(struct cau_items *items, const struct cau_banned_copy *ban)
 {
     CAU_OWNED char *since = xasprintf("%.19sZ", cau_word_time(ban->since, (char[32]){0}));
-    enum cau_item_id id = ban->has_primary ? CAU_ITEM_BAN_LEFT : CAU_ITEM_COPY_BANNED;
+    enum cau_item_id id = ban->is_promoted     ? CAU_ITEM_BANNED_PRIMARY
+                          : ban->needs_rebuild ? CAU_ITEM_NEEDS_REBUILD
+                          : ban->has_primary   ? CAU_ITEM_BAN_LEFT
+                                               : CAU_ITEM_COPY_BANNED;
     CAU_ADD(items, *ban->constraint != '\0' ? id : CAU_ITEM_COPY_OUTDATED, .node = ban->node,
             .service = ban->service, .detail = ban->since != 0 ? since : "it stopped");
 }
@@ -167,6 +171,12 @@ static struct strv list_nodes(const struct cau_report *report, const cJSON *cont
     return names;
 }
 
+static bool has_installed(const struct cau_node_result *node)
+{
+    const cJSON *first = json_first(json_get_array(node->json, "InstallResults"));
+    return node->succeeded > streq(json_get_string(first, "UpdateId", ""), PKG_RESTART_ID);
+}
+
 static void add_lags(const struct item_sources *from)
 {
     struct cau_items *items = from->items;
@@ -176,14 +186,22 @@ static void add_lags(const struct item_sources *from)
         const struct cau_node_result *node = cau_report_node(from->report, nodes.list[i]);
         const struct cau_node_result *undone = cau_report_node(from->last, nodes.list[i]);
         enum cau_item_id lag = find_lag(node, from->report->rollback);
+        bool is_complete = lag == CAU_ADVICE_NONE;
         if (from->last != from->report && undone->changed) {
             lag = find_lag(undone, true);
             lag = lag != CAU_ADVICE_NONE ? lag : CAU_ITEM_ROLLED_BACK;
         }
         if (lag != CAU_ADVICE_NONE) {
             CAU_ADD(items, lag, .node = nodes.list[i]);
-        } else {
-            items->nodes_complete += !from->report->rollback || node->changed;
+        }
+        if (from->report->rollback) {
+            items->nodes_changed += is_complete && node->changed;
+        } else if (lag != CAU_ITEM_ROLLED_BACK && !from->report->changed_nothing) {
+            /* A successor may lack the records of what its predecessor has installed. */
+            bool installed =
+                has_installed(node) || (is_complete && json_get_bool(node->json, "DetailsMissing"));
+            items->nodes_changed += installed;
+            items->nodes_current += is_complete && !installed;
         }
     }
     /* A mark may also be that of a node which has left, or which the run has not seen. */

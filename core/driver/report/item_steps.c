@@ -56,7 +56,9 @@ void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standi
         CAU_OWNED char *xml = xasprintf("<rsc_location id=\"%s\" score=\"0\"/>", ban->constraint);
         CAU_TEXT(argument);
         cau_text_word(&argument, xml);
-        if (*ban->constraint == '\0') {
+        if (ban->is_promoted) {
+            CAU_ADD(items, CAU_ADVICE_COMPARE_REPLICAS, 0);
+        } else if (*ban->constraint == '\0') {
             CAU_ADD(items, CAU_ADVICE_KEEP_STANDBY, .node = ban->node);
         } else if (!ban->has_primary && !has_newer_copy(standing, ban)) {
             CAU_ADD(items, CAU_ADVICE_ACCEPT_LOSS, .node = ban->node, .service = ban->service,
@@ -67,9 +69,36 @@ void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standi
     }
 }
 
+static void advise_on_ban(struct cau_items *items, const struct cau_banned_copy *ban)
+{
+    if (!ban->needs_rebuild) {
+        CAU_ADD(items, CAU_ADVICE_LIFT_BAN, .node = ban->node, .service = ban->service);
+        return;
+    }
+    if (*ban->start_role != '\0') {
+        CAU_OWNED char *set =
+            xasprintf("<resource_set id=\"%s.0\" role=\"%s\"/>", ban->constraint, ban->start_role);
+        CAU_TEXT(start);
+        cau_text_word(&start, set);
+        CAU_ADD(items, CAU_ADVICE_START_COPY, .node = ban->node, .service = ban->service,
+                .extra = start.data);
+    }
+    CAU_OWNED char *location = xasprintf("<rsc_location id=\"%s\"/>", ban->constraint);
+    CAU_TEXT(lift);
+    cau_text_word(&lift, location);
+    CAU_ADD(items, CAU_ADVICE_REBUILD_COPY, .node = ban->node, .service = ban->service,
+            .extra = lift.data);
+}
+
 void cau_items_add_repairs(struct cau_items *items, const struct cau_standing *standing)
 {
     cau_items_add_urgent_steps(items, standing);
+    for (size_t i = 0; i < standing->ban_count; i++) {
+        const struct cau_banned_copy *ban = &standing->bans[i];
+        if (ban->has_primary && !ban->is_promoted && *ban->constraint != '\0') {
+            advise_on_ban(items, ban);
+        }
+    }
     advise_on_nodes(items, standing, CAU_CONDITION_DOWN, CAU_ADVICE_BRING_BACK);
     advise_on_nodes(items, standing, CAU_CONDITION_NOT_JOINED, CAU_ADVICE_REJOIN);
     advise_on_nodes(items, standing, CAU_CONDITION_LOCKED_OUT, CAU_ADVICE_UPGRADE_PACEMAKER);
@@ -148,6 +177,24 @@ static void advise_on_absences(struct cau_items *items, const struct cau_report 
         !standing->no_witness) {
         CAU_ADD(items, CAU_ADVICE_CHECK_VOTES, 0);
     }
+}
+
+/* A service that has no other place may only lack the nodes in an administrator's standby. */
+static void advise_on_standby(struct cau_items *items, const struct cau_report *report)
+{
+    if (!cau_any_node_failed_for(report, CAU_WHY_SERVICE_WOULD_STOP) &&
+        !cau_any_node_failed_for(report, CAU_WHY_NOTHING_TO_PROMOTE) &&
+        !cau_any_node_failed_for(report, CAU_WHY_TOO_FEW_INSTANCES)) {
+        return;
+    }
+    CAU_STANDING members = {0};
+    for (size_t i = 0; i < report->node_count; i++) {
+        const struct cau_node_result *node = &report->nodes[i];
+        if ((node->conditions & CAU_CONDITIONS_ABSENT) == 0) {
+            cau_standing_add_node(&members, node->name, node->conditions);
+        }
+    }
+    advise_on_each_node(items, &members, CAU_CONDITION_STANDBY, CAU_ADVICE_END_STANDBY);
 }
 
 /* Advises on the nodes that went down after their update and are back. Returns whether they are all
@@ -281,6 +328,7 @@ void items_add_steps(const struct item_sources *from)
         cau_items_add_repairs(items, &report->standing);
     }
     advise_on_absences(items, report);
+    advise_on_standby(items, report);
     bool is_complete = advise_on_crashes(items, report);
     bool has_mark_steps =
         from->simulation != NULL ? add_simulated_mark_step(from) : add_stored_steps(items, report);

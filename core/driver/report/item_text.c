@@ -46,6 +46,9 @@ static char *find_value(const struct wording *w, const char *name)
                {"condition", item->condition, ""},
                {"cluster", items->cluster, "CLUSTER"},
                {"run", items->run, "caucus run CLUSTER"},
+               {"plan", items->plan, ""},
+               {"unplanned", items->run_without_plan != NULL ? items->run_without_plan : items->run,
+                "caucus run CLUSTER"},
                {"options", items->options, ""},
                {"same", items->options != NULL ? "" : NULL, " with the same options"},
                {"verb", items->rollback ? "rollback" : NULL, "run"},
@@ -92,6 +95,12 @@ bool cau_item_is_in(const struct cau_item *item, enum cau_form form)
            ((form == CAU_FORM_SHORT ? row->brief : row->label) != NULL && !(item->repeats & form));
 }
 
+static const char *const patroni_texts[CAU_ITEM_IDS] = {
+#define PATRONI(id, text) [id] = (text),
+#include "core/driver/report/patroni.def"
+#undef PATRONI
+};
+
 char *cau_item_format(const struct cau_items *items, const struct cau_item *item,
                       enum cau_form form)
 {
@@ -101,9 +110,9 @@ char *cau_item_format(const struct cau_items *items, const struct cau_item *item
         !cau_item_is_step(item->id) || cau_context_simulation(items->context) != NULL;
     bool is_brief =
         row->text == NULL || (form == CAU_FORM_SHORT && may_be_brief && row->brief != NULL);
-    return expand(&(struct wording){items, item, form}, item->is_worded ? "{detail}"
-                                                        : is_brief      ? row->brief
-                                                                        : row->text);
+    const char *own = items->is_patroni ? patroni_texts[item->id] : NULL;
+    const char *text = is_brief ? row->brief : own != NULL ? own : row->text;
+    return expand(&(struct wording){items, item, form}, item->is_worded ? "{detail}" : text);
 }
 
 static void set_names(cJSON *object, const char *key, const struct strv *names)

@@ -143,7 +143,9 @@ void cau_items_of_run(struct cau_items *ret, const struct cau_report *report,
 {
     const struct item_sources from = {ret, report, rollback != NULL ? rollback : report,
                                       cau_context_simulation(context)};
-    *ret = (struct cau_items){.context = context, .rollback = from.last->rollback};
+    *ret = (struct cau_items){.context = context,
+                              .rollback = from.last->rollback,
+                              .is_patroni = json_get_bool(context, "Patroni")};
     cau_items_set_commands(ret, from.last->cluster_argument, from.last->command,
                            from.last->options);
     items_add_events(&from);
@@ -162,5 +164,7 @@ void cau_items_clear(struct cau_items *items)
     free(items->run);
     free(items->options);
     free(items->host);
+    free(items->plan);
+    free(items->run_without_plan);
     *items = (struct cau_items){0};
 }

@@ -64,13 +64,18 @@ struct cau_items {
     size_t sealed;        /* so many items take no further nodes */
     const cJSON *context; /* borrowed; or NULL */
     /* For the commands of all steps. NULL gives the default in brackets. */
-    char *cluster; /* the arguments that name the cluster [CLUSTER] */
-    char *run;     /* the command that repeats the run [caucus run CLUSTER] */
-    char *options; /* its flags, each after a blank [the step asks for the same options] */
-    char *host;    /* of the coordinator [the coordinator's machine] */
-    bool rollback; /* the run is one */
-    /* The nodes that lack nothing, and all nodes; 0 if the run was not about updating them. */
-    size_t nodes_complete, node_count;
+    char *cluster;          /* the arguments that name the cluster [CLUSTER] */
+    char *run;              /* the command that repeats the run [caucus run CLUSTER] */
+    char *options;          /* its flags, each after a blank [the step asks for the same options] */
+    char *host;             /* of the coordinator [the coordinator's machine] */
+    bool rollback;          /* the run is one */
+    char *plan;             /* the short digest of the plan that `run` follows [it has none] */
+    char *run_without_plan; /* the command for newer versions than that plan has [`run`] */
+    bool is_patroni;        /* patroni.def words some items */
+    /* All nodes; 0 if the run was not about updating them. */
+    size_t node_count;
+    size_t nodes_changed; /* of those: they have something that the run installed or rolled back */
+    size_t nodes_current; /* they had nothing to install */
 };
 
 /* A list that is freed at the end of its block. */

@@ -4,7 +4,7 @@
 #include "core/driver/times.h"
 #include "core/util/strv.h"
 
-static struct cau_failure_report read_failure(const cJSON *error, const char *node)
+struct cau_failure_report cau_report_failure(const cJSON *error, const char *node)
 {
     const char *id = json_get_string(error, "FullyQualifiedErrorId", "");
     return (struct cau_failure_report){.id = id,
@@ -17,7 +17,8 @@ static struct cau_failure_report read_failure(const cJSON *error, const char *no
 
 struct cau_failure_report cau_report_error(const cJSON *result)
 {
-    return read_failure(json_get(result, "ErrorRecordData"), json_get_string(result, "Node", ""));
+    return cau_report_failure(json_get(result, "ErrorRecordData"),
+                              json_get_string(result, "Node", ""));
 }
 
 /* Returns the bit of a note or condition, or 0 for one of a later version. */
@@ -85,8 +86,8 @@ static struct cau_node_result node_of(const cJSON *result)
         .status = json_get_string(result, "Status", ""),
         .suspended = json_get_string(result, "NodeSuspendedDuration", ""),
         .error = cau_report_error(result),
-        .service_failure = read_failure(find_transient(result, CAU_WHY_SERVICE_FAILED),
-                                        json_get_string(result, "Node", "")),
+        .service_failure = cau_report_failure(find_transient(result, CAU_WHY_SERVICE_FAILED),
+                                              json_get_string(result, "Node", "")),
         .transient_errors = json_get(result, "TransientInstallErrors"),
         .roles_away = find_transient(result, CAU_WHY_FAILBACK_INCOMPLETE) != NULL,
         .attempts = count_of(result, "Attempts"),
@@ -139,10 +140,13 @@ static void read_standing(struct cau_report *report, const cJSON *result)
     JSON_FOR_EACH (ban, json_get_array(result, "BannedCopies")) {
         cau_msec since = 0;
         bool dated = cau_parse_time(json_get_string(ban, "OutdatedSince", ""), &since);
-        cau_standing_add_ban(standing, json_get_string(ban, "Service", ""),
-                             json_get_string(ban, "Node", ""),
-                             json_get_string(ban, "Constraint", ""), dated ? since : 0,
-                             json_get_bool(ban, "HasPrimary"));
+        struct cau_banned_copy *copy = cau_standing_add_ban(
+            standing, json_get_string(ban, "Service", ""), json_get_string(ban, "Node", ""),
+            json_get_string(ban, "Constraint", ""), json_get_string(ban, "StartRole", ""));
+        copy->since = dated ? since : 0;
+        copy->has_primary = json_get_bool(ban, "HasPrimary");
+        copy->needs_rebuild = json_get_bool(ban, "NeedsRebuild");
+        copy->is_promoted = json_get_bool(ban, "Promoted");
     }
 }
 
@@ -157,7 +161,7 @@ static struct cau_failure_report find_first_cause(const struct cau_report *repor
     }
     return cause == NULL && report->error.why != CAU_WHY_WHAT_IF
                ? report->error
-               : read_failure(cause, json_get_string(cause, "Node", ""));
+               : cau_report_failure(cause, json_get_string(cause, "Node", ""));
 }
 
 static void read_findings(struct cau_report *report, const cJSON *result)

@@ -78,6 +78,9 @@ void cau_report_clear(struct cau_report *report);
 /* Never NULL: a node that the report does not have gets an empty result. */
 const struct cau_node_result *cau_report_node(const struct cau_report *report, const char *name);
 
+/* Reads one error of a node, such as a transient one. */
+struct cau_failure_report cau_report_failure(const cJSON *error, const char *node);
+
 /* The "ErrorRecordData" of a record or a result. */
 struct cau_failure_report cau_report_error(const cJSON *result);
 

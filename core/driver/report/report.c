@@ -242,9 +242,9 @@ static bool fold_install(struct fold *fold, const cJSON *record)
     cJSON *old = find_install(node, update);
     cJSON *result = json_append(node->installs, cJSON_CreateObject());
     COPY(result, record, "NodeName", "UpdateId", "UpdateTitle", "UpdateDescription", "Plugin",
-         "?PackageName", "?PreviousVersion", "?Version", "?Security", "UpdateResultCode",
-         "ErrorCode", "?ErrorText", "?ErrorLog", "RebootRequired", "LongRebootHint",
-         "UpdateTimestamp");
+         "?PackageName", "?PreviousVersion", "?Version", "?Security", "?Advisories", "?Cves",
+         "UpdateResultCode", "ErrorCode", "?ErrorText", "?ErrorLog", "RebootRequired",
+         "LongRebootHint", "UpdateTimestamp");
     if (old != NULL) {
         supersede(node, old);
     }

@@ -35,11 +35,16 @@ void cau_standing_add_fail_count(struct cau_standing *standing, const char *serv
         (struct cau_fail_count){xstrdup(service), xstrdup(node)};
 }
 
-void cau_standing_add_ban(struct cau_standing *standing, const char *service, const char *node,
-                          const char *constraint, cau_msec since, bool has_primary)
+struct cau_banned_copy *cau_standing_add_ban(struct cau_standing *standing, const char *service,
+                                             const char *node, const char *constraint,
+                                             const char *start_role)
 {
-    *ARRAY_APPEND(standing->bans, standing->ban_count) = (struct cau_banned_copy){
-        xstrdup(service), xstrdup(node), xstrdup(constraint), since, has_primary};
+    struct cau_banned_copy *ban = ARRAY_APPEND(standing->bans, standing->ban_count);
+    *ban = (struct cau_banned_copy){.service = xstrdup(service),
+                                    .node = xstrdup(node),
+                                    .constraint = xstrdup(constraint),
+                                    .start_role = xstrdup(start_role)};
+    return ban;
 }
 
 void cau_standing_read_services(struct cau_standing *standing, const char *log, cau_msec until,
@@ -82,6 +87,7 @@ void cau_standing_clear(struct cau_standing *standing)
         free(standing->bans[i].service);
         free(standing->bans[i].node);
         free(standing->bans[i].constraint);
+        free(standing->bans[i].start_role);
     }
     free(standing->bans);
     free(standing->fail_counts);

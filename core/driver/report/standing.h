@@ -19,7 +19,10 @@ struct cau_banned_copy {
     char *service, *node;
     char *constraint; /* its id, or "" if no run could write the ban yet */
     cau_msec since;   /* when the copy stopped, or 0 if that is not known */
-    bool has_primary; /* so the ban has outlived its reason */
+    char *start_role; /* if it needs a rebuild but may not run: the schema's promoted role; or "" */
+    bool has_primary;
+    bool needs_rebuild; /* it may have skipped writes */
+    bool is_promoted;   /* in spite of its ban, so writes may be lost */
 };
 
 /* All zero is empty. */
@@ -42,8 +45,10 @@ struct cau_standing {
 void cau_standing_add_node(struct cau_standing *standing, const char *name, uint32_t conditions);
 void cau_standing_add_fail_count(struct cau_standing *standing, const char *service,
                                  const char *node);
-void cau_standing_add_ban(struct cau_standing *standing, const char *service, const char *node,
-                          const char *constraint, cau_msec since, bool has_primary);
+/* Returns the new entry, for the caller to complete. */
+struct cau_banned_copy *cau_standing_add_ban(struct cau_standing *standing, const char *service,
+                                             const char *node, const char *constraint,
+                                             const char *start_role);
 
 /* Returns the nodes that have any of these conditions. */
 struct strv cau_standing_nodes_with(const struct cau_standing *standing, uint32_t conditions);

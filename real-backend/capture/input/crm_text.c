@@ -304,6 +304,6 @@ char *crm_text_to_xml(const char *text, char **reterr_why)
         return NULL;
     }
     char *xml = convert_in(dir, crm, prepared, text, reterr_why);
-    cau_remove_tree(dir, true);
+    cau_remove_tree(dir, false);
     return xml;
 }

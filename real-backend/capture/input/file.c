@@ -5,10 +5,10 @@
 #include "core/util/strv.h"
 #include "real-backend/capture/capture.h"
 #include "real-backend/capture/cib.h"
-#include "real-backend/capture/corosync.h"
 #include "real-backend/capture/input/saved.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/capture/scheduler/scheduler.h"
+#include "real-backend/protocol/corosync_keys.h"
 #include "real-backend/protocol/node.h"
 
 #include <stdlib.h>
@@ -27,7 +27,7 @@ static void add_sbin_to_path(void)
 static char *parse_corosync(struct real_answer *answer, const char *name, const char *conf)
 {
     CAU_OWNED char *malformed = NULL;
-    CAU_OWNED char *keys = capture_corosync(wire_text(conf), &malformed);
+    CAU_OWNED char *keys = corosync_keys_parse(wire_text(conf), &malformed);
     if (conf != NULL && strstr(keys, "totem.") == NULL && strstr(keys, "quorum.") == NULL &&
         strstr(keys, "nodelist.") == NULL) {
         return xasprintf(
@@ -136,6 +136,7 @@ int capture_file_read(struct capture_file *ret, const char *path, const char *co
                                 corosync, path);
         return CAU_EXIT_INPUT;
     }
+    ret->drains = xcalloc(ret->answer.snapshot.node_count, sizeof *ret->drains);
     capture_note_nodelist(&ret->answer.snapshot, &ret->notes);
     if (!ret->has_corosync) {
         assume_quorum(ret);
@@ -145,6 +146,10 @@ int capture_file_read(struct capture_file *ret, const char *path, const char *co
 
 void capture_file_clear(struct capture_file *file)
 {
+    for (uint32_t i = 0; file->drains != NULL && i < file->answer.snapshot.node_count; i++) {
+        free(file->drains[i]);
+    }
+    free(file->drains);
     real_answer_done(&file->answer);
     free(file->cib);
     free(file->mon);

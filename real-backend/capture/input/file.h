@@ -10,6 +10,7 @@ struct capture_file {
     struct real_answer answer; /* its snapshot has no votes and no quorum */
     char *cib, *mon;           /* of the cluster at rest; the answer borrows both */
     struct cau_text notes;     /* what had to be assumed, one line each */
+    char **drains;             /* by node: the scheduler's malloc'd answer to its drain, or NULL */
     bool has_status, has_corosync;
     bool lacks_quorum; /* according to the CIB itself */
 };

@@ -138,9 +138,12 @@ void mark_record_unscored(struct mark *mark, const struct guard *guard)
     const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
     const struct guard_noted *noted =
         node != NULL ? guard->notes[node - snapshot->nodes].services : NULL;
-    for (uint32_t i = 0; noted != NULL && i < snapshot->services.count; i++) {
-        if (cau_note_lacks_score(&guard->rows[i], &noted[i].note)) {
-            strv_add_once(&mark->unscored, snapshot->services.list[i].name);
+    for (uint32_t i = 0; node != NULL && i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        const struct service_instance *own = service_instance_on(service, mark->node);
+        uint8_t present = own != NULL ? guard_describe_instance(guard, service, own) : 0;
+        if (cau_note_lacks_score(&guard->rows[i], noted != NULL ? &noted[i].note : NULL, present)) {
+            strv_add_once(&mark->unscored, service->name);
         }
     }
 }
@@ -169,7 +172,7 @@ void mark_record_failures(struct mark *mark, const struct guard *guard)
     for (uint32_t i = 0; node != NULL && i < snapshot->services.count; i++) {
         const struct service *service = &snapshot->services.list[i];
         if (guard_newly_failed(guard, node, i) &&
-            !cau_mark_is_about(cause->why, cause->service, guard->rows[i].id)) {
+            cau_mark_lists_failure(cause->why, cause->service, &guard->rows[i])) {
             strv_add_once(&mark->also_failed, service->name);
             if (snapshot_has_word(service->promotion_failed_on, mark->node)) {
                 strv_add_once(&mark->also_unpromoted, service->name);

@@ -260,8 +260,9 @@ bool mark_has_as_dependency(const struct marks *marks, const struct mark *mark, 
 }
 
 /* The name may omit the architecture, which follows ":" with apt and "." with rpm. */
-static bool has_name(const struct suspect *suspect, const char *name)
+static bool has_name(const void *updates, uint32_t update, const char *name)
 {
+    const struct suspect *suspect = (const struct suspect *)updates + update;
     const char *arch = strrchr(suspect->name, streq(suspect->plugin, "apt") ? ':' : '.');
     CAU_OWNED char *plain =
         xstrndup(suspect->name, arch != NULL ? (size_t)(arch - suspect->name) : 0);
@@ -269,40 +270,20 @@ static bool has_name(const struct suspect *suspect, const char *name)
            (streq(suspect->id, name) || streq(suspect->name, name) || streq(plain, name));
 }
 
-const char *marks_find_no_suspect(const struct marks *marks, const struct cau_options *options)
+struct cau_keep marks_keep(const struct marks *marks, const struct cau_options *options)
 {
-    for (uint32_t k = 0; k < options->keep_suspect_count; k++) {
-        bool found = false;
-        for (uint32_t i = 0; i < marks->update_count; i++) {
-            found |= cau_incident_of(marks->store, i) != NULL &&
-                     has_name(&marks->updates[i], options->keep_suspects[k]);
-        }
-        if (!found) {
-            return options->keep_suspects[k];
-        }
-    }
-    return NULL;
+    return (struct cau_keep){options->keep_suspects, options->keep_suspect_count, has_name,
+                             marks->updates};
 }
 
 void marks_release(struct marks *marks, const struct cau_options *options,
                    const struct cau_guid *own_run)
 {
-    if (options == NULL || options->keep_suspect_count == 0 ||
-        marks_find_no_suspect(marks, options) != NULL) {
-        return;
+    if (options != NULL && options->keep_suspect_count > 0) {
+        const struct cau_keep keep = marks_keep(marks, options);
+        cau_incidents_keep(marks_store(marks), &keep, own_run);
+        marks_settle(marks);
     }
-    for (uint32_t i = 0; i < marks->update_count; i++) {
-        bool kept = false;
-        for (uint32_t k = 0; k < options->keep_suspect_count; k++) {
-            kept |= has_name(&marks->updates[i], options->keep_suspects[k]);
-        }
-        const struct cau_incident *incident = cau_incident_of(marks->store, i);
-        kept |= own_run != NULL && incident != NULL && cau_guid_equal(incident->run, *own_run);
-        for (uint32_t k = 0; !kept && k < marks->count; k++) {
-            cau_incidents_release(marks->store, k, i);
-        }
-    }
-    marks_settle(marks);
 }
 
 void marks_on_install(struct marks *marks, struct mark *mark, const char *plugin,

@@ -81,6 +81,9 @@ void marks_parse(struct marks *marks, const char *value);
 /* The same with a snapshot's value, unless this process has written a later one. Sets `moves` and
  * `has_left`, and takes the snapshot's failures into account. */
 void marks_adopt(struct marks *marks, const struct snapshot *snapshot);
+/* Returns `now`, or the service's latest failure if the cluster's clock is ahead. Otherwise the
+ * failure that is blamed would count as a later one [SPEC 10.9]. `service` may be NULL. */
+cau_msec marks_blame_time(const struct service *service, cau_msec now);
 
 /* Returns the value to store, malloc'd. */
 char *marks_print(const struct marks *marks);
@@ -133,10 +136,8 @@ void marks_add_suspect(struct marks *marks, struct mark *mark, const char *plugi
  * too, so it is no suspect. */
 bool mark_has_as_dependency(const struct marks *marks, const struct mark *mark, uint32_t update);
 
-/* Returns a name in keep_suspects that no suspect has, or NULL. */
-const char *marks_find_no_suspect(const struct marks *marks, const struct cau_options *options);
-/* Applies keep_suspects, unless it has such a name. The suspects of `own_run` stay. `options` and
- * `own_run` may be NULL. */
+struct cau_keep marks_keep(const struct marks *marks, const struct cau_options *options);
+/* Applies keep_suspects. `options` and `own_run` may be NULL. */
 void marks_release(struct marks *marks, const struct cau_options *options,
                    const struct cau_guid *own_run);
 

@@ -21,48 +21,34 @@ bool marks_read_changes(const struct real_options *options, const char *node, st
 
 /* ---- lock writes ---- */
 
-/* Notes which suspects of an incident have failed to install on the node. */
-static void find_unfinished(struct real_backend *backend, const struct mark *mark,
-                            const struct cau_incident *incident)
-{
-    const struct real_options *options = &backend->options;
-    const struct snapshot *snapshot = real_view_snapshot(backend->view);
-    struct marks *marks = real_view_marks(backend->view);
-    STRV failed = {0};
-    if (options->list_used == NULL || snapshot == NULL ||
-        strv_contains(&marks->asked_unfinished, mark->node)) {
-        return;
-    }
-    strv_add(&marks->asked_unfinished, mark->node);
-    options->list_used(options->ctx, snapshot, mark->node, NULL, &failed);
-    for (uint32_t i = 0; i < marks->update_count; i++) {
-        marks->store->suspects[i].used |= cau_incident_of(marks->store, i) == incident &&
-                                          strv_contains(&failed, marks->updates[i].name);
-    }
-}
-
-/* Notes which suspects of an incident are used by what has failed. The node is asked only once. */
-static void find_used(struct real_backend *backend, const struct mark *mark,
-                      const struct cau_incident *incident)
+/* Asks the node, only once, which packages have failed to install or are used by the service. */
+static void find_culprits(struct real_backend *backend, const struct mark *mark,
+                          const struct cau_incident *incident)
 {
     const struct real_options *options = &backend->options;
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
     struct marks *marks = real_view_marks(backend->view);
     uint32_t service = incident->cause.service;
-    if (service != marks->used_by && options->list_used != NULL && snapshot != NULL) {
+    bool can_ask = options->list_used != NULL && snapshot != NULL;
+    STRV failed = {0};
+    if (can_ask && incident->cause.why == CAU_WHY_INSTALL_UNFINISHED &&
+        !strv_contains(&marks->asked_unfinished, mark->node)) {
+        strv_add(&marks->asked_unfinished, mark->node);
+        options->list_used(options->ctx, snapshot, mark->node, NULL, &failed);
+    }
+    if (can_ask && service != 0 && service != marks->used_by) {
         marks->used_by = service;
         strv_clear(&marks->used);
-        if (service != 0) {
-            options->list_used(options->ctx, snapshot, mark->node,
-                               marks_service_name(marks, service), &marks->used);
-        }
+        options->list_used(options->ctx, snapshot, mark->node, marks_service_name(marks, service),
+                           &marks->used);
     }
     for (uint32_t i = 0; i < marks->update_count; i++) {
         const char *name = marks->updates[i].name;
-        marks->store->suspects[i].used |=
-            cau_incident_of(marks->store, i) == incident &&
-            (strv_contains(&marks->used, name) || (incident->cause.why == CAU_WHY_KERNEL_FAILED &&
-                                                   suspect_is_kernel(&marks->updates[i])));
+        const struct cau_update_use use = {.by_service =
+                                               service != 0 && strv_contains(&marks->used, name),
+                                           .unfinished = strv_contains(&failed, name),
+                                           .kernel = suspect_is_kernel(&marks->updates[i])};
+        cau_incidents_on_use(marks->store, incident, i, use);
     }
 }
 
@@ -73,7 +59,7 @@ static void add_suspects(struct real_backend *backend, struct mark *mark,
     struct marks *marks = real_view_marks(backend->view);
     MARKS changes = {0};
     struct mark *changed = marks_add(&changes, mark->node, 0);
-    bool had_any = mark_row(mark)->unknown || mark_count_suspects(mark) > 0;
+    bool had_any = cau_mark_has_suspects(marks->store, mark->index);
     cau_replace(&changed->run, xstrdup(mark->run));
     if (options->add_suspects != NULL) {
         options->add_suspects(options->ctx, &changes, changed, change->run, !had_any);
@@ -95,10 +81,8 @@ static void add_suspects(struct real_backend *backend, struct mark *mark,
                           cau_suspect_state(changes.store, 0, i), change->op == CAU_MARK_BLAME);
     }
     mark_row(mark)->unknown |= mark_row(changed)->unknown || mark_count_suspects(mark) == 0;
-    if (change->op == CAU_MARK_BLAME && incident->cause.why == CAU_WHY_INSTALL_UNFINISHED) {
-        find_unfinished(backend, mark, incident);
-    } else if (change->op == CAU_MARK_BLAME) {
-        find_used(backend, mark, incident);
+    if (change->op == CAU_MARK_BLAME) {
+        find_culprits(backend, mark, incident);
     }
 }
 
@@ -111,6 +95,7 @@ static void set_mark(struct real_backend *backend, const struct cau_mark_change 
     struct mark *mark = marks_find(marks, node);
     CAU_AT_END(guard_clear) struct guard guard = {0};
     struct cau_cause seen = {0};
+    cau_msec now = backend_now(backend);
     bool is_new = mark == NULL;
     mark = is_new ? marks_add(marks, node, 0) : mark;
     strv_add_once(&marks->services, wire_text(service));
@@ -121,9 +106,10 @@ static void set_mark(struct real_backend *backend, const struct cau_mark_change 
     if (snapshot != NULL) {
         guard_init(&guard, real_view_rules(backend->view), snapshot);
         seen = marks_read_cause(marks, &guard, node, change);
+        now = marks_blame_time(services_find(&snapshot->services, service), now);
     }
     struct cau_incident *incident =
-        cau_incidents_apply(marks->store, mark->index, change, seen, backend_now(backend));
+        cau_incidents_apply(marks->store, mark->index, change, seen, now);
     if (snapshot != NULL) {
         if (is_new) {
             mark_record_unscored(mark, &guard);

@@ -183,6 +183,14 @@ void marks_parse(struct marks *marks, const char *value)
     marks->stored = xstrdup(wire_text(value));
 }
 
+cau_msec marks_blame_time(const struct service *service, cau_msec now)
+{
+    for (uint32_t i = 0; service != NULL && i < service->failure_count; i++) {
+        now = cau_msec_max(now, service->failures[i].last);
+    }
+    return now;
+}
+
 void marks_adopt(struct marks *marks, const struct snapshot *snapshot)
 {
     if (marks->epoch != 0 ? snapshot->lock.epoch > marks->epoch

@@ -207,15 +207,12 @@ static void record_offers(struct real_backend *backend, const struct op *op)
     for (uint32_t i = 0; own != NULL && !streq(plugin, "exec") && i < marks->update_count; i++) {
         bool offered = mark_state(own, i) != WIRE_SUSPECT_NONE && is_offered(backend, op, i);
         bool is_gone = strv_contains(&op->withdrawn, marks->updates[i].id);
-        /* A suspect is both installed and offered while a change of its package is unfinished. */
         CAU_OWNED char *installed =
             xasprintf("%c%s\n", WIRE_SUSPECT_INSTALLED, marks->updates[i].id);
         bool is_installed = strstr(wire_text(op->suspect_states), installed) != NULL;
-        if (offered && is_installed) {
-            cau_incidents_on_unfinished(marks->store, own->index, i);
-            backend->dirty = true;
-        } else if ((offered || is_gone) && !is_installed) {
-            cau_incidents_on_scan(marks->store, own->index, i, offered);
+        if (offered || is_gone) {
+            cau_incidents_on_scan(marks->store, own->index, i, offered, is_installed);
+            backend->dirty |= offered && is_installed;
         }
     }
 }

@@ -183,6 +183,7 @@ void capabilities_record(struct readings *ret, const struct guard *guard, uint32
             readings_set(ret, result->kind, result->name, result->state);
         }
     }
+    links_record(ret, results);
     daemons_record(ret, guard, node, results);
     if (readings_find(results, MEASURE_UNIT, "") == NULL ||
         readings_find(results, MEASURE_DAEMON, "") == NULL) {
@@ -273,6 +274,7 @@ void capabilities_compare_results(struct losses *ret, const struct guard *guard,
             compare_stack(ret, &baseline->list[i], &capabilities_measurements(guard, node)->now);
         }
     }
+    links_compare(ret, guard, node);
     daemons_compare(ret, guard, node);
 }
 

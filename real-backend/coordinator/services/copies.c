@@ -2,28 +2,19 @@
 #include "real-backend/coordinator/services/copies.h"
 
 #include "core/util/strv.h"
-#include "real-backend/coordinator/guard_hold.h"
+#include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/snapshot_xml.h"
-
-/* Snapshots fail for a moment whenever the membership changes. A promotion, the loss of that node
- * and its fencing take longer together. */
-#define BRIEF_GAP_MS 5000
-
-#define TIME_SIGN        " :"
-#define LEFT_BEHIND_SIGN "?"
-#define ALONE_SIGN       "."
+#include "real-backend/node/cluster/store.h"
 
 struct tracked_service {
     uint32_t id, node_count;
     struct cau_copy_record *records; /* by node */
-    cau_msec *outdated_at;           /* likewise */
 };
 
 void copy_tracker_clear(struct copy_tracker *tracker)
 {
     for (uint32_t i = 0; i < tracker->count; i++) {
         free(tracker->list[i].records);
-        free(tracker->list[i].outdated_at);
     }
     free(tracker->list);
     free(tracker->nodes);
@@ -45,40 +36,34 @@ static struct tracked_service *find_service(const struct copy_tracker *tracker,
 
 /* ---- what a snapshot shows ---- */
 
-/* Returns the time of the node's drain, or 0 if no note has it. A note of any run counts. */
-static cau_msec drained_at(const struct snapshot_node *node)
+/* See cau_copy.is_dormant. Any run's note counts, and the list of drained roles outlasts it. */
+static bool is_dormant(const struct snapshot *snapshot, const struct service *service,
+                       const struct snapshot_node *node)
 {
-    const char *word = strstr(node->note, TIME_SIGN);
-    return word != NULL ? (cau_msec)(uint32_t)strtoul(word + strlen(TIME_SIGN), NULL, 10) * 1000
-                        : 0;
-}
-
-static enum cau_copy_note read_note(const struct snapshot *snapshot, const struct service *service,
-                                    const struct snapshot_node *node)
-{
-    if (drained_at(node) != 0) {
-        CAU_OWNED char *alone = xasprintf(ALONE_SIGN "%s", service->name);
-        CAU_OWNED char *behind = xasprintf(LEFT_BEHIND_SIGN "%s", service->name);
-        return snapshot_has_word(node->note, behind)  ? CAU_COPY_LEFT_BEHIND
-               : snapshot_has_word(node->note, alone) ? CAU_COPY_ALONE
-                                                      : CAU_COPY_ABSENT;
+    if (snapshot->kind == KIND_PATRONI) {
+        return node->copy != NULL;
     }
-    /* Without a note, a node has a copy if only a failure or its absence keeps one from running. */
+    if (node->facts.standby == CAU_STANDBY_OURS) {
+        CAU_OWNED char *instance = xasprintf(" +%s/r", service->name);
+        CAU_OWNED char *primary = xasprintf("%s" STORE_PROMOTED, service->parent);
+        return strstr(node->note, instance) != NULL || snapshot_has_word(node->away, primary);
+    }
     bool is_prevented =
         !guard_is_in_service(node) || guard_failure(service, node->name) != CAU_FAILURE_NONE;
     return is_prevented && node->facts.kind == CAU_KIND_MEMBER &&
-                   !snapshot_is_banned(snapshot, service, node->name)
-               ? CAU_COPY_LEFT_BEHIND
-               : CAU_COPY_ABSENT;
+           service_count(service).running < service->configured &&
+           !snapshot_is_banned(snapshot, service, node->name);
 }
 
-cau_msec copy_left_behind_at(const struct snapshot *snapshot, const struct service *service,
-                             const struct snapshot_node *node)
+/* Reads the word with # in the node's note, whichever run has written it. */
+static enum cau_hold read_hold(const struct service *service, const struct snapshot_node *node)
 {
-    bool is_stopped = node->facts.standby == CAU_STANDBY_OURS && !node->undrained;
-    return is_stopped && read_note(snapshot, service, node) == CAU_COPY_LEFT_BEHIND
-               ? drained_at(node)
-               : 0;
+    CAU_OWNED char *alone = xasprintf("#%s", service->name);
+    CAU_OWNED char *beside = xasprintf("#%s/p", service->name);
+    if (snapshot_has_word(node->note, beside)) {
+        return CAU_HOLD_BESIDE_PRIMARY;
+    }
+    return snapshot_has_word(node->note, alone) ? CAU_HOLD_WITHOUT_PRIMARY : CAU_HOLD_NONE;
 }
 
 /* Is a service that has to run with this one's primary left without a node? */
@@ -103,11 +88,19 @@ static bool strands_follower(const struct guard *guard, uint32_t index)
     return false;
 }
 
-static enum cau_ban ban_of(const struct snapshot *snapshot, uint32_t node, uint32_t index)
+static enum cau_fact measure_copy(const struct guard *guard, uint32_t index,
+                                  const struct service_instance *instance)
 {
-    const struct ban *ban = holds_find_ban(&snapshot->holds, snapshot->services.list[index].name,
-                                           snapshot->nodes[node].name);
-    return ban != NULL ? ban->kind : CAU_BAN_NONE;
+    const struct guard_rules *rules = guard->rules;
+    if (instance == NULL) {
+        return CAU_FACT_UNKNOWN;
+    }
+    if ((guard->rows[index].protection & CAU_PROTECT_STORAGE) &&
+        rules->is_storage_degraded != NULL &&
+        rules->is_storage_degraded(rules->ctx, instance->host)) {
+        return CAU_FACT_BAD;
+    }
+    return guard_replica_fact(guard, &guard->snapshot->services.list[index], instance->node);
 }
 
 static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, uint32_t index)
@@ -115,60 +108,43 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
     const struct snapshot *snapshot = guard->snapshot;
     const struct service *service = &snapshot->services.list[index];
     const struct snapshot_node *host = &snapshot->nodes[node];
-    struct cau_copy copy = {.instance = guard_instance(guard, node, index),
-                            .ban = (uint8_t)ban_of(snapshot, node, index),
-                            .note = (uint8_t)read_note(snapshot, service, host),
+    const struct service_instance *own = service_instance_on(service, host->name);
+    const struct service_instance *next =
+        service_instance_on(services_find(&snapshot->planned, service->name), host->name);
+    const struct ban *ban = bans_find(&snapshot->bans, service->name, host->name);
+    struct cau_copy copy = {.rank =
+                                own != NULL && own->score >= 0 ? cau_replica_rank(own->score) : 0,
+                            .instance = guard_instance(guard, node, index),
+                            .in_sync = (uint8_t)measure_copy(guard, index, own),
                             .online = (host->facts.member || host->rejoining) && host->facts.clean,
                             .suspended = host->facts.standby == CAU_STANDBY_OURS,
-                            .noted = guard->notes[node].services != NULL};
+                            .is_planned = next != NULL};
     copy.in_service = copy.online && host->facts.standby == CAU_STANDBY_NO;
     copy.drained = copy.suspended && !host->undrained;
+    copy.is_dormant = copy.instance == 0 && is_dormant(snapshot, service, host);
+    copy.is_excluded = snapshot_is_banned(snapshot, service, host->name);
+    copy.hold = (uint8_t)(copy.suspended ? read_hold(service, host) : CAU_HOLD_NONE);
     /* Pacemaker also lists an instance as promoted if its promotion has failed, or if a probe has
      * found the remains of a crashed primary, as that of PAF does. Neither has taken writes. */
-    const struct service_instance *own = service_instance_on(service, host->name);
     copy.failed_as_primary =
         own != NULL && own->awaits_demotion && snapshot_has_word(service->crashed_on, host->name);
-    for (uint32_t i = 0; i < snapshot->holds.count; i++) {
-        const struct hold *hold = &snapshot->holds.list[i];
-        if (service_is_named(service, hold->service)) {
-            copy.has_hold |= streq(hold->replica, host->name);
-            copy.unconfirmed |= hold->unconfirmed && streq(hold->replica, host->name);
-            copy.left_while_held |=
-                hold->unconfirmed && !hold->has_marker && streq(hold->primary, host->name);
-        }
+    if (ban != NULL) {
+        copy.ban = (uint8_t)ban->kind;
+        copy.primary_changed = ban->primary_changed;
+    }
+    for (uint32_t i = 0; ban != NULL && i < snapshot->bans.count; i++) {
+        const struct ban *other = &snapshot->bans.list[i];
+        copy.ban_is_legacy |= other->is_legacy && streq(other->service, ban->service) &&
+                              streq(other->node, ban->node);
     }
     if (copy.instance & CAU_INSTANCE_PROMOTED) {
-        const struct service_instance *next =
-            service_instance_on(services_find(&snapshot->planned, service->name), host->name);
         copy.will_be_demoted = next == NULL || next->role != SERVICE_PROMOTED;
         copy.strands_follower = strands_follower(guard, index);
     }
     return copy;
 }
 
-/* ---- the records ---- */
-
-/* Returns when a copy that has just turned out to be outdated began to miss writes, or 0. */
-static cau_msec date_outdated(const struct snapshot *snapshot, uint32_t node, uint32_t index,
-                              cau_msec last_current)
-{
-    const struct snapshot_node *host = &snapshot->nodes[node];
-    const struct ban *ban =
-        holds_find_ban(&snapshot->holds, snapshot->services.list[index].name, host->name);
-    if (ban != NULL) {
-        return ban->outdated_at;
-    }
-    return last_current != 0 ? last_current : drained_at(host);
-}
-
-static bool progress_omits_loss(const struct snapshot *snapshot)
-{
-    size_t size = 0;
-    CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
-    return cau_progress_omits_loss(progress, size);
-}
-
-static struct cau_copy *describe_copies(const struct guard *guard, uint32_t index)
+struct cau_copy *guard_copies(const struct guard *guard, uint32_t index)
 {
     struct cau_copy *copies = xcalloc(guard->snapshot->node_count, sizeof *copies);
     for (uint32_t i = 0; i < guard->snapshot->node_count; i++) {
@@ -177,85 +153,58 @@ static struct cau_copy *describe_copies(const struct guard *guard, uint32_t inde
     return copies;
 }
 
+/* ---- the records ---- */
+
 static void update_service(struct copy_tracker *tracker, const struct guard *guard, uint32_t index,
-                           cau_msec now)
+                           bool is_trusted, cau_msec now)
 {
     uint32_t count = guard->snapshot->node_count;
     struct tracked_service *tracked = find_service(tracker, guard, index);
     if (tracked == NULL) {
         tracked = ARRAY_APPEND(tracker->list, tracker->count);
         *tracked = (struct tracked_service){guard->rows[index].id, count,
-                                            xcalloc(count, sizeof *tracked->records),
-                                            xcalloc(count, sizeof *tracked->outdated_at)};
+                                            xcalloc(count, sizeof *tracked->records)};
     }
-    CAU_OWNED struct cau_copy *copies = describe_copies(guard, index);
-    CAU_OWNED struct cau_copy_record *before = xmemdup(tracked->records, count, sizeof *before);
-    cau_copies_update(tracked->records, copies, count, &guard->rows[index],
-                      progress_omits_loss(guard->snapshot), now);
-    for (uint32_t i = 0; i < count; i++) {
-        if (tracked->records[i].state == CAU_COPY_OUTDATED &&
-            before[i].state != CAU_COPY_OUTDATED) {
-            bool was_watched = before[i].state == CAU_COPY_CURRENT && !copies[i].drained;
-            tracked->outdated_at[i] =
-                date_outdated(guard->snapshot, i, index, was_watched ? now : 0);
-        }
-        tracker->bans_differ |= tracked->records[i].ban != copies[i].ban ||
-                                guard_hold_is_missing(guard, i, index) ||
-                                (copies[i].unconfirmed && tracked->records[i].is_confirmed);
-    }
-}
-
-static void lose_sight(struct copy_tracker *tracker)
-{
-    for (uint32_t i = 0; i < tracker->count; i++) {
-        for (uint32_t node = 0; node < tracker->list[i].node_count; node++) {
-            cau_copy_lose_sight(&tracker->list[i].records[node], tracker->lacked_quorum);
-        }
-    }
-}
-
-static void check_promotions(struct copy_tracker *tracker, const struct guard *guard)
-{
-    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
-        struct tracked_service *tracked = find_service(tracker, guard, i);
-        if (tracked != NULL) {
-            CAU_OWNED struct cau_copy *copies = describe_copies(guard, i);
-            cau_copies_check_promotion(tracked->records, copies, tracked->node_count,
-                                       &guard->rows[i]);
-        }
+    CAU_OWNED struct cau_copy *list = guard_copies(guard, index);
+    const struct cau_copies copies = {&guard->rows[index], list, count};
+    if (is_trusted) {
+        cau_copies_update(tracked->records, &copies, now);
+    } else {
+        cau_copies_check_promotion(tracked->records, &copies);
     }
 }
 
 void copy_tracker_update(struct copy_tracker *tracker, const struct guard *guard, cau_msec now)
 {
     const struct snapshot *snapshot = guard->snapshot;
+    bool has_quorum = snapshot != NULL && snapshot->observer.quorate;
     CAU_TEXT(nodes);
     for (uint32_t i = 0; snapshot != NULL && i < snapshot->node_count; i++) {
         cau_text_item(&nodes, " ", "%s", snapshot->nodes[i].name);
     }
-    tracker->bans_differ = false;
-    if (snapshot == NULL || !snapshot->observer.quorate) {
-        tracker->blind_since = tracker->blind_since != 0 ? tracker->blind_since : now;
-        tracker->lacked_quorum |= snapshot != NULL;
-        if (snapshot != NULL && streq(nodes.data, tracker->nodes)) {
-            check_promotions(tracker, guard);
-        }
-        return;
-    }
-    if (tracker->blind_since != 0 && now - tracker->blind_since > BRIEF_GAP_MS) {
-        lose_sight(tracker);
-    }
+    bool has_same_nodes = snapshot != NULL && streq(nodes.data, tracker->nodes);
     /* Nobody answers for what happens before a run, or while it rests. */
-    if (!streq(nodes.data, tracker->nodes) || snapshot->lock.phase == CAU_LOCK_FREE) {
+    if (has_quorum && (!has_same_nodes || snapshot->lock.phase == CAU_LOCK_FREE)) {
         copy_tracker_clear(tracker);
         tracker->nodes = cau_text_take(&nodes);
     }
-    tracker->seen_at = now;
-    tracker->blind_since = 0;
-    tracker->lacked_quorum = false;
-    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+    for (uint32_t i = 0; (has_quorum || has_same_nodes) && i < snapshot->services.count; i++) {
         if (guard->rows[i].promotable) {
-            update_service(tracker, guard, i, now);
+            update_service(tracker, guard, i, has_quorum, now);
+        }
+    }
+    for (uint32_t i = 0; !has_quorum && i < tracker->count; i++) {
+        for (uint32_t node = 0; node < tracker->list[i].node_count; node++) {
+            cau_copy_lose_sight(&tracker->list[i].records[node], now);
+        }
+    }
+}
+
+void copy_tracker_judge(struct copy_tracker *tracker, const struct guard *guard, cau_msec now)
+{
+    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
+        if (guard->rows[i].promotable) {
+            update_service(tracker, guard, i, true, now);
         }
     }
 }
@@ -267,50 +216,9 @@ const struct cau_copy_record *guard_copy(const struct guard *guard, uint32_t nod
     return tracked != NULL ? &tracked->records[node] : &none;
 }
 
-cau_msec guard_copy_outdated_at(const struct guard *guard, uint32_t node, uint32_t index)
-{
-    const struct tracked_service *tracked = find_service(guard->rules->copies, guard, index);
-    return tracked != NULL ? tracked->outdated_at[node] : 0;
-}
-
-bool guard_ban_differs(const struct guard *guard, uint32_t node, uint32_t index)
-{
-    const struct copy_tracker *tracker = guard->rules->copies;
-    return tracker != NULL && tracker->bans_differ &&
-           guard_copy(guard, node, index)->ban != ban_of(guard->snapshot, node, index);
-}
-
-bool guard_any_ban_differs(const struct guard *guard, uint32_t node)
-{
-    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
-        if (guard_ban_differs(guard, node, i)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void guard_copies_add_facts(const struct guard *guard, uint32_t node, struct cau_node_facts *facts)
 {
     for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
         cau_facts_add_copy(facts, guard->rows[i].id, guard_copy(guard, node, i));
-    }
-}
-
-void guard_copies_append_note(const struct guard *guard, uint32_t node, struct cau_text *text)
-{
-    const struct copy_tracker *tracker = guard->rules->copies;
-    const struct services *services = &guard->snapshot->services;
-    if (tracker == NULL || tracker->count == 0) {
-        return;
-    }
-    cau_text_printf(text, TIME_SIGN "%lld", (long long)(tracker->seen_at / 1000));
-    for (uint32_t i = 0; i < services->count; i++) {
-        enum cau_copy_note note = cau_copy_note_of(guard_copy(guard, node, i), &guard->rows[i],
-                                                   guard_instance(guard, node, i));
-        if (guard->rows[i].promotable && note != CAU_COPY_ABSENT) {
-            cau_text_printf(text, " %s%s", note == CAU_COPY_ALONE ? ALONE_SIGN : LEFT_BEHIND_SIGN,
-                            services->list[i].name);
-        }
     }
 }

@@ -185,17 +185,16 @@ struct cau_takeover_facts enqueue_describe_takeover(const struct snapshot *snaps
 
 /* ---- what a drain stops ---- */
 
-enum { MOVES = 1, RESTARTS = 2, STOPS_BEFORE_SERVER = 4 };
+enum { MOVES = 1, RESTARTS = 2 };
 
 /* Marks what Pacemaker stops before it stops or demotes a service: the rest of its group, and
  * whatever has a mandatory order after it. A what-if's end state does not show such restarts. */
-static void mark_successors(const struct snapshot *snapshot, uint32_t index, uint8_t *marks,
-                            uint8_t mark)
+static void mark_successors(const struct snapshot *snapshot, uint32_t index, uint8_t *marks)
 {
     const struct service *first = &snapshot->services.list[index];
     for (uint32_t i = 0; i < snapshot->services.count; i++) {
         const struct service *then = &snapshot->services.list[i];
-        if (then->kind != SERVICE_PLAIN || (marks[i] & mark) != 0) {
+        if (then->kind != SERVICE_PLAIN || (marks[i] & RESTARTS) != 0) {
             continue;
         }
         bool follows = i > index && streq(first->parent, then->parent);
@@ -207,8 +206,8 @@ static void mark_successors(const struct snapshot *snapshot, uint32_t index, uin
                        !streq(cib_get(order->options, "symmetrical"), "false");
         }
         if (follows) {
-            marks[i] |= mark;
-            mark_successors(snapshot, i, marks, mark);
+            marks[i] |= RESTARTS;
+            mark_successors(snapshot, i, marks);
         }
     }
 }
@@ -224,6 +223,15 @@ static const char *host_of(const struct service *service)
     return instance != NULL ? instance->host : "";
 }
 
+bool enqueue_copy_stops_last(const struct snapshot *snapshot, const struct service *server,
+                             const struct service *copy)
+{
+    const struct service *list = snapshot->services.list;
+    CAU_OWNED uint8_t *marks = xcalloc(snapshot->services.count, sizeof *marks);
+    mark_successors(snapshot, (uint32_t)(server - list), marks);
+    return marks[copy - list] == 0 && has_stop_order(&snapshot->cib, server, copy);
+}
+
 struct cau_handover enqueue_handover(const struct guard *guard, const struct service *server,
                                      const char *node, const struct services *after)
 {
@@ -237,20 +245,17 @@ struct cau_handover enqueue_handover(const struct guard *guard, const struct ser
     for (uint32_t i = 0; i < snapshot->services.count; i++) {
         if (!streq(host_of(&list[i]), host_of(services_find(after, list[i].name)))) {
             marks[i] |= MOVES;
-            mark_successors(snapshot, i, marks, RESTARTS);
+            mark_successors(snapshot, i, marks);
         }
     }
-    mark_successors(snapshot, (uint32_t)(server - list), marks, STOPS_BEFORE_SERVER);
     const struct cau_service *row = &guard->rows[copy - list];
     return (struct cau_handover){
         .needed = marks[server - list] != 0,
         .copy_disabled = row->stopped,
         .copy_runs = row->now.running > 0,
         .copy_stops = marks[copy - list] != 0,
-        /* A server that restarts in place waits for something, which in turn waits for ERS. */
-        .stop_waits = (marks[server - list] & MOVES) &&
-                      !(marks[copy - list] & STOPS_BEFORE_SERVER) &&
-                      has_stop_order(&snapshot->cib, server, copy),
+        .moves = (marks[server - list] & MOVES) != 0,
+        .copy_stops_last = enqueue_copy_stops_last(snapshot, server, copy),
         /* Only the first generation (ENSA1) has a rule by which ASCS follows ERS. */
         .needs_same_node = server->follows_attribute,
         .copy_on_drained_node = service_instance_on(copy, node) != NULL};

@@ -22,6 +22,10 @@ char *enqueue_list_staying(const struct snapshot *snapshot);
 struct cau_takeover_facts enqueue_describe_takeover(const struct snapshot *snapshot,
                                                     const struct service *copy, const char *node);
 
+/* Does an order constraint delay the stop of ERS until the server has started? */
+bool enqueue_copy_stops_last(const struct snapshot *snapshot, const struct service *server,
+                             const struct service *copy);
+
 /* Describes what the drain of `node` does to the service and its ERS. `after` is the what-if. */
 struct cau_handover enqueue_handover(const struct guard *guard, const struct service *server,
                                      const char *node, const struct services *after);

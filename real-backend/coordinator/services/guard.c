@@ -82,8 +82,10 @@ uint8_t guard_describe_instance(const struct guard *guard, const struct service 
         behind && guard_replica_fact(guard, service, instance->node) == CAU_FACT_UNKNOWN;
     CAU_OWNED char *need = guard_member_need(guard, service, instance->node);
     bool async = !promoted && guard_is_asynchronous(guard, service, instance->node);
+    const struct ban *ban = bans_find(&guard->snapshot->bans, service->name, instance->host);
+    bool banned = ban != NULL && cau_ban_is_in_force((uint8_t)ban->kind);
     return (uint8_t)((instance->role != SERVICE_INACTIVE ? CAU_INSTANCE_RUNNING : 0) |
-                     (promoted ? CAU_INSTANCE_PROMOTED : 0) |
+                     (banned ? CAU_INSTANCE_BANNED : 0) | (promoted ? CAU_INSTANCE_PROMOTED : 0) |
                      (instance->score >= 0 ? CAU_INSTANCE_SCORED : 0) |
                      (behind ? CAU_INSTANCE_BEHIND : 0) | (async ? CAU_INSTANCE_ASYNC : 0) |
                      (unanswered ? CAU_INSTANCE_UNANSWERED : 0) |
@@ -309,7 +311,7 @@ static void fill_row(struct guard *guard, uint32_t index)
         .may_stop = may_stop(guard, service),
         .elects_late = guard_elects_late(guard, service),
         .stateless = service->stateless,
-        .waits_for_copies = service->waits_for_copies,
+        .protection = service->protection,
         .score_proves_sync = cau_agent_evidence(service->agent) == CAU_EVIDENCE_SCORE,
         .scores_one_replica = cau_agent_has(service->agent, CAU_AGENT_SCORES_ONE_REPLICA)};
     fill_minimum(guard, index);

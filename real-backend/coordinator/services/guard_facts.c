@@ -58,8 +58,7 @@ bool guard_newly_failed(const struct guard *guard, const struct snapshot_node *n
 static bool can_be_given_back(const struct guard *guard, const struct snapshot_node *node)
 {
     return note_of(guard, node)->services != NULL && node->facts.standby == CAU_STANDBY_OURS &&
-           !node->undrained && node->facts.member && guard->snapshot->observer.quorate &&
-           !guard_any_ban_differs(guard, index_of(guard, node));
+           !node->undrained && node->facts.member && guard->snapshot->observer.quorate;
 }
 
 bool guard_wants_what_if(const struct guard *guard, const struct snapshot_node *node)
@@ -124,6 +123,7 @@ void guard_facts(const struct guard *guard, const struct snapshot_node *node,
 {
     const struct services *services = &guard->snapshot->services;
     bool may_wait = in_service != NULL && can_be_given_back(guard, node);
+    guard_copies_add_facts(guard, index_of(guard, node), facts);
     for (uint32_t i = 0; note_of(guard, node)->services != NULL && i < services->count; i++) {
         const struct cau_service *row = &guard->rows[i];
         struct cau_recovery recovery = recovery_of(guard, node, i);
@@ -135,7 +135,6 @@ void guard_facts(const struct guard *guard, const struct snapshot_node *node,
             cau_facts_add_stranded(facts, row, &with_node);
         }
     }
-    guard_copies_add_facts(guard, index_of(guard, node), facts);
     guard_migrations_add_facts(guard, index_of(guard, node), facts);
     add_changes(guard, index_of(guard, node), facts);
     if (note_of(guard, node)->services != NULL) {
@@ -171,6 +170,9 @@ static void append_replicas(const struct guard *guard, const struct service *ser
         }
         if (guard_is_behind(guard, service, instance->node, &detail)) {
             cau_text_printf(text, " (%s)", detail != NULL ? detail : "not in sync");
+        } else if (guard_describe_instance(guard, service, instance) & CAU_INSTANCE_BANNED) {
+            cau_text_printf(text, " (the replica on %s is still banned from promotion)",
+                            instance->host);
         } else if (service->promotable && instance->score < 0 &&
                    !guard_elects_late(guard, service)) {
             cau_text_printf(text, " (the replica on %s has no usable promotion score)",

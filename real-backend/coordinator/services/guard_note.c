@@ -15,13 +15,11 @@
  *     %NODE=TIME,...     the latest live migration that each node had on record, in seconds
  *     -NAME/f            it was down. Without /f, as in older releases, its failures were not noted
  *     =NAME              its replication had been measured in this run
- *     :TIME              of the drain, in seconds; copies.c reads this word and the next two
- *     ?NAME              the node has a copy of it, which the drain leaves behind
- *     .NAME              it has a copy, and no other was running
+ *     #NAME/p            this node's copy was held back (enum cau_hold); with /p, beside a primary
  *     ^KIND:NAME=STATE   the node's baseline: see readings.h and capabilities.h
  *
- * Older releases neither write nor read the words with @, +, *, %, =, :, ?, . and ^, nor COUNT and
- * TIME. */
+ * Older releases neither write nor read the words with @, +, *, %, =, # and ^, nor COUNT and TIME.
+ * Version 0.7.0 also wrote words with :, ? and ., which are ignored. */
 #include "real-backend/coordinator/guard.h"
 
 #include "core/caucus.h"
@@ -171,6 +169,18 @@ static void append_failures(const struct guard *guard, uint32_t index, const cha
     }
 }
 
+static void append_hold(const struct guard *guard, uint32_t node, uint32_t index,
+                        struct cau_text *text)
+{
+    CAU_OWNED struct cau_copy *list = guard_copies(guard, index);
+    const struct cau_copies copies = {&guard->rows[index], list, guard->snapshot->node_count};
+    enum cau_hold hold = cau_drain_holds_copy(&copies, node);
+    if (hold != CAU_HOLD_NONE) {
+        cau_text_printf(text, " #%s%s", guard->snapshot->services.list[index].name,
+                        hold == CAU_HOLD_BESIDE_PRIMARY ? "/p" : "");
+    }
+}
+
 char *guard_note_print(const struct guard *guard, const struct snapshot_node *node,
                        const struct services *after)
 {
@@ -192,11 +202,13 @@ char *guard_note_print(const struct guard *guard, const struct snapshot_node *no
         if (cau_note_is_down(&guard->rows[i])) {
             cau_text_printf(&text, " -%s/f", service->name);
         }
+        if (service->promotable) {
+            append_hold(guard, (uint32_t)(node - snapshot->nodes), i, &text);
+        }
         append_failures(guard, i, node->name, &text);
     }
     append_digests(&snapshot->services, &text);
     guard_migrations_print(snapshot, &text);
-    guard_copies_append_note(guard, (uint32_t)(node - snapshot->nodes), &text);
     append_baseline(guard, (uint32_t)(node - snapshot->nodes), &text);
     return cau_text_take(&text);
 }
@@ -319,7 +331,7 @@ static void parse_word(struct guard *guard, uint32_t node, char *word)
         parse_digests(guard, node, word + 1);
         return;
     }
-    word += sign != '\0' && strchr("@+!~-=", sign) != NULL;
+    word += sign != '\0' && strchr("@+!~-=#", sign) != NULL;
     if (sign == '@') {
         guard->notes[node].sequence = parse_count(&word);
         return;
@@ -329,7 +341,7 @@ static void parse_word(struct guard *guard, uint32_t node, char *word)
     if (sign == *name && word != NULL && (service == NULL || service->orphan)) { /* NAME/R/P/C */
         guard->notes[node].deleted = cau_service_id(name);
     }
-    if (service == NULL) {
+    if (service == NULL || sign == '#') { /* copies.c reads that word */
         return;
     }
     struct guard_noted *noted = &guard->notes[node].services[service - services->list];

@@ -186,6 +186,11 @@ static bool is_involved(const struct trial *trial, enum cau_reason why, uint32_t
     return false;
 }
 
+static bool is_in_foreign_standby(const struct snapshot_node *node)
+{
+    return node->facts.member && node->facts.standby == CAU_STANDBY_OTHER;
+}
+
 /* Appends the other members that are out of service. Returns whether one is offline. */
 static bool append_absent(const struct trial *trial, struct cau_text *text)
 {
@@ -196,13 +201,31 @@ static bool append_absent(const struct trial *trial, struct cau_text *text)
         if (other != trial->node && other->facts.kind == CAU_KIND_MEMBER &&
             (!guard_is_in_service(other) || other->facts.maintenance)) {
             cau_text_printf(text, "; %s is %s", other->name,
-                            !other->facts.member       ? "offline"
-                            : other->facts.maintenance ? "in maintenance mode"
-                                                       : "in standby");
+                            !other->facts.member           ? "offline"
+                            : other->facts.maintenance     ? "in maintenance mode"
+                            : is_in_foreign_standby(other) ? "in an administrator's standby"
+                                                           : "in standby");
             offline |= !other->facts.member;
         }
     }
     return offline;
+}
+
+/* Appends how to end an administrator's standby, and the separator for the next remedy. Without
+ * --lifetime, crm_standby deletes both a permanent standby and one that lasts until a restart. */
+static void append_standby_remedy(const struct trial *trial, struct cau_text *text)
+{
+    const struct snapshot *snapshot = trial->guard->snapshot;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *other = &snapshot->nodes[i];
+        if (other != trial->node && is_in_foreign_standby(other)) {
+            cau_text_say(text, "; if that work is finished, run `crm_standby --node ");
+            cau_text_word(text, other->name);
+            cau_text_say(text, " --delete`; otherwise ");
+            return;
+        }
+    }
+    cau_text_say(text, "; ");
 }
 
 /* append_causes() for the first refused service, and then for the others and what they need. */
@@ -232,7 +255,8 @@ static void append_remedy(const struct trial *trial, enum cau_reason why,
         cau_text_say(text, "; repair that first");
         return;
     }
-    cau_text_printf(text, "; %s, or accept the outage with --may-stop ", usual);
+    append_standby_remedy(trial, text);
+    cau_text_printf(text, "%s, or accept the outage with --may-stop ", usual);
     append_names(trial, why, ",", text);
 }
 
@@ -301,7 +325,9 @@ static void append_no_score(const struct trial *trial, const struct service *ser
     append_names(trial, CAU_WHY_NOTHING_TO_PROMOTE, ", ", text);
     cau_text_say(text, " has a promotion score");
     bool broken = append_causes(trial, service, text);
-    cau_text_printf(text, "; let a replica catch up, or %s",
+    append_absent(trial, text);
+    append_standby_remedy(trial, text);
+    cau_text_printf(text, "let a replica catch up, or %s",
                     broken || cau_agent_evidence(service->agent) != CAU_EVIDENCE_NONE
                         ? "repair it"
                         : "use --elects-late if the agent chooses only once the primary is gone");

@@ -55,7 +55,8 @@ static void request_results(struct link *link, const struct guard *guard, uint32
                                    .agents = calls.list,
                                    .agent_count = calls.count,
                                    .limit_s = (uint32_t)cau_msec_max(limit_ms / 1000, 1)};
-    results->n = guard->snapshot->cib.configured ? link_send(link, &request) : 0;
+    bool is_whole = guard->snapshot->cib.configured || !real_kinds[guard->snapshot->kind].has_cib;
+    results->n = is_whole ? link_send(link, &request) : 0;
     results->due_at = backend_now(link->backend) + limit_ms + REPLY_MS;
     if (results->n == 0) {
         end_request(link, results);
@@ -211,7 +212,7 @@ bool measure_delays(struct real_backend *backend, const struct op *op)
 {
     uint8_t kind = op->action.kind;
     bool changes = kind == CAU_ACT_SUSPEND || kind == CAU_ACT_INSTALL;
-    if (backend->options.cluster->clusterless ||
+    if (!real_kinds[backend->options.cluster->kind].is_cluster ||
         backend->options.plan->policy.recover_limit_ms == 0 ||
         !(changes || kind == CAU_ACT_SCAN || kind == CAU_ACT_RESUME)) {
         return false;

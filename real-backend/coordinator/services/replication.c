@@ -59,9 +59,11 @@ static char *problem_by_primary(const struct guard *guard, const struct service 
     if (report == NULL) {
         return xasprintf(PROBE_UNKNOWN "the primary's node %s does not answer", primary);
     }
-    char *problem = replication_next(&rest, service, node);
+    const struct snapshot_node *host = snapshot_find_node(guard->snapshot, node);
+    const char *standby = host != NULL && host->copy != NULL ? host->copy : node;
+    char *problem = replication_next(&rest, service, standby);
     /* A base backup may run under the same name, so the best line counts. */
-    for (char *next; (next = replication_next(&rest, service, node)) != NULL; free(next)) {
+    for (char *next; (next = replication_next(&rest, service, standby)) != NULL; free(next)) {
         if (*next == '\0') {
             cau_replace(&problem, xstrdup(""));
         }
@@ -184,6 +186,13 @@ enum cau_fact guard_replica_fact(const struct guard *guard, const struct service
 
 static bool is_noted_as_measured(const struct guard *guard, const struct service *service)
 {
+    const struct bans *bans = &guard->snapshot->bans;
+    for (uint32_t i = 0; i < bans->count; i++) {
+        if (bans->list[i].was_measured && cau_ban_is_in_force((uint8_t)bans->list[i].kind) &&
+            streq(bans->list[i].service, service->name)) {
+            return true;
+        }
+    }
     for (uint32_t i = 0; i < guard->snapshot->node_count; i++) {
         const struct guard_noted *noted = guard->notes[i].services;
         if (noted != NULL && noted[service - guard->snapshot->services.list].measured) {

@@ -6,7 +6,7 @@
 
 #include "core/util/plain.h"
 #include "core/util/strv.h"
-#include "real-backend/node/cluster/hold.h"
+#include "real-backend/node/cluster/ban.h"
 
 #include <strings.h>
 
@@ -111,7 +111,7 @@ bool services_append_obstacles(const struct services *services, const struct ser
     bool by_attribute = false;
     for (uint32_t i = 0; i < services->obstacle_count; i++) {
         const struct service_obstacle *obstacle = &services->obstacles[i];
-        if (strcmp(obstacle->node, host) != 0 || starts_with(obstacle->id, HOLD_PREFIX) ||
+        if (strcmp(obstacle->node, host) != 0 || ban_is_ours(obstacle->id) ||
             !applies_to(services, obstacle, service)) {
             continue;
         }

@@ -73,9 +73,8 @@ static void apply_resource(struct service *service, const struct cib *cib,
         const char *slash = strrchr(program, '/');
         cau_replace(&service->known_as, xstrdup(slash != NULL ? slash + 1 : program));
     }
-    service->stateless = stateless != NULL
-                             ? cib_is_true(stateless)
-                             : !service->promotable && cau_agent_is_stateless(service->known_as);
+    service->stateless =
+        stateless != NULL ? cib_is_true(stateless) : cau_agent_is_stateless(service->known_as);
     service->stickiness = cib_score(cib_get(resource->meta, "resource-stickiness"), 0);
     if (guest != NULL && streq(guest->owner, resource->id)) {
         service->stickiness += cib_score(cib_get(cib->resource_defaults, "resource-stickiness"), 0);
@@ -84,9 +83,13 @@ static void apply_resource(struct service *service, const struct cib *cib,
         service->monitor_ms =
             cau_msec_max(monitor_interval(resource, "Promoted"), monitor_interval(resource, NULL));
         service->elects_late = elects_late(cib, resource, service->agent);
-        service->waits_for_copies = cau_agent_has(service->agent, CAU_AGENT_WAITS_FOR_COPIES) &&
-                                    !(cau_agent_has(service->agent, CAU_AGENT_TWO_NODE_MODE) &&
-                                      cib_is_true(cib_get(resource->parameters, "two_node_mode")));
+        const struct cau_replication_setup setup = {
+            .agents = service->agent,
+            .stateless = service->stateless,
+            .in_bundle = service->kind == SERVICE_BUNDLE,
+            .several_primaries = cib_score(cib_get(resource->top->meta, "promoted-max"), 1) > 1,
+            .two_node_mode = cib_is_true(cib_get(resource->parameters, "two_node_mode"))};
+        service->protection = cau_protection_of(&setup);
     }
 }
 

@@ -89,6 +89,9 @@ static bool read_setting(struct setting *ret, const struct guard *guard,
 
 uint32_t guard_server_minimum(const struct guard *guard, const struct service *service)
 {
+    if (service->server_minimum > 0) {
+        return service->server_minimum;
+    }
     CAU_AT_END(setting_clear) struct setting setting = {0};
     const struct service_instance *primary = service_primary(service);
     bool known = primary != NULL && read_setting(&setting, guard, service, primary->node);

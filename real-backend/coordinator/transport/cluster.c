@@ -114,7 +114,7 @@ static bool make(struct making *making)
                  : real_cluster_is_file(spelled)   ? cluster_read_file(making, spelled)
                                                    : cluster_read_destination(making, spelled);
     size_t machines = MAX(making->cluster->contact_count, making->cluster->address_count);
-    if (known && making->cluster->clusterless && machines != 1) {
+    if (known && making->cluster->kind == KIND_MACHINE && machines != 1) {
         return cluster_fail(making, CAU_EXIT_USAGE,
                             "without Pacemaker only one machine can be updated, but %s lists %zu",
                             spelled, machines);
@@ -123,9 +123,11 @@ static bool make(struct making *making)
 }
 
 int real_cluster_init(struct real_cluster *ret, const char *spelled, const char *credential,
-                      bool clusterless, char **reterr_why)
+                      const char *backend, char **reterr_why)
 {
-    *ret = (struct real_cluster){.spelled = xstrdup(spelled), .clusterless = clusterless};
+    *ret = (struct real_cluster){.spelled = xstrdup(spelled),
+                                 .kind = kind_of_backend(backend),
+                                 .detects_kind = backend == NULL};
     struct making making = {.cluster = ret, .credential = credential};
     make(&making);
     strv_clear(&making.options);

@@ -464,8 +464,7 @@ static void start(struct real_session *session, char *command, uint64_t limit_ms
 
 static void begin(struct real_session *session)
 {
-    CAU_OWNED char *command =
-        session_start_command(&session->helper, session->cluster->clusterless);
+    CAU_OWNED char *command = session_start_command(&session->helper, session->cluster->kind);
     session->state = STARTING;
     start(session, command, START_MS);
 }

@@ -86,9 +86,10 @@ static char *as_root(const struct real_helper *helper, const char *script, const
 }
 
 /* An installed helper is preferred if it is the same program: hardened nodes run no other. */
-char *session_start_command(const struct real_helper *helper, bool clusterless)
+char *session_start_command(const struct real_helper *helper, enum cluster_kind kind)
 {
-    const char *option = clusterless ? " --clusterless" : "";
+    const char *word = kind_words[kind].option;
+    CAU_OWNED char *option = word != NULL ? xasprintf(" %s", word) : xstrdup("");
     CAU_OWNED char *script = xasprintf(
         SAFE_FUNCTION
         "v=%016" PRIx64 "; h=" HELPER "; other=; "
@@ -106,10 +107,10 @@ char *session_start_command(const struct real_helper *helper, bool clusterless)
         "test -e $h || exit 127; exec " HELPER " session%s",
         helper->hash, helper->hash, option, helper->hash, option);
     /* Looking needs no root: Pacemaker answers the group haclient, too. */
-    CAU_OWNED char *may_look =
-        xasprintf("{ test -x " HELPER " || test -x " PACKAGED " || test -x " LOCAL
-                  " || test -x " LOCAL "-%016" PRIx64 "; }%s",
-                  helper->hash, helper->hash, clusterless ? "" : " && id -Gn | grep -qw haclient");
+    CAU_OWNED char *may_look = xasprintf(
+        "{ test -x " HELPER " || test -x " PACKAGED " || test -x " LOCAL " || test -x " LOCAL
+        "-%016" PRIx64 "; }%s",
+        helper->hash, helper->hash, kind == KIND_PACEMAKER ? " && id -Gn | grep -qw haclient" : "");
     return as_root(helper, script, may_look);
 }
 
@@ -128,7 +129,7 @@ char *session_copy_command(const struct real_helper *helper, size_t size)
 
 char **session_argv(const struct real_cluster *cluster, char *host, char *command)
 {
-    static char verb[] = "session", option[] = "--clusterless", dashes[] = "--", dash_p[] = "-p";
+    static char verb[] = "session", dashes[] = "--", dash_p[] = "-p";
     size_t words = 0, count = 0;
     while (cluster->ssh[words] != NULL) {
         words++;
@@ -137,7 +138,7 @@ char **session_argv(const struct real_cluster *cluster, char *host, char *comman
     if (*host == '\0') {
         argv[count++] = cluster->helper;
         argv[count++] = verb;
-        argv[count++] = cluster->clusterless ? option : NULL;
+        argv[count++] = (char *)(uintptr_t)kind_words[cluster->kind].option;
     } else {
         char *port = real_destination_split(host);
         argv[count++] = cluster->ssh[0];

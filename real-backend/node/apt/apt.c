@@ -2,6 +2,8 @@
  * core/manual/PACKAGES.md. */
 #include "real-backend/node/apt/apt.h"
 
+#include "core/driver/advisories.h"
+#include "real-backend/node/apt/changelog.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/apt/undo.h"
 #include "real-backend/node/packages/restart.h"
@@ -29,7 +31,7 @@ static void (*const answers[PLUGIN_VERBS])(const struct plugin_request *request,
                                            const struct apt_options *options) = {
     [PLUGIN_SCAN] = apt_scan, [PLUGIN_STAGE] = apt_stage, [PLUGIN_INSTALL] = apt_install};
 
-static void list_installed(const struct apt_options *options)
+static void list_installed(const struct plugin_request *request, const struct apt_options *options)
 {
     CAU_AT_END(apt_state_done) struct apt_state state = {0};
     CAU_OWNED char *error = apt_state_read(&state);
@@ -37,7 +39,7 @@ static void list_installed(const struct apt_options *options)
         plugin_say_failed(1, "%s", error);
         return;
     }
-    STRV installed = {0}, unfinished = {0};
+    STRV installed = {0}, unfinished = {0}, fixed = {0};
     for (uint32_t i = 0; i < state.count; i++) {
         const struct apt_package *package = &state.list[i];
         if (apt_is_present(package)) {
@@ -45,6 +47,10 @@ static void list_installed(const struct apt_options *options)
                       package->name, package->version);
         }
     }
+    if (cau_cve_length(wire_text(request->packages.advisory)) > 0) {
+        apt_find_fixed_versions(&fixed, request->packages.advisory);
+    }
+    pkg_say_names(WIRE_NOTE_FIXED, "fixed", &fixed);
     CAU_OWNED char *reason = apt_pending_restart(options);
     pkg_report_installed(&installed, &unfinished, reason);
 }
@@ -62,7 +68,7 @@ void apt_answer(const struct plugin_request *request, const struct apt_release *
         apt_probe(request);
     } else if (good && pkg_is_root("apt")) {
         if (request->packages.list_installed) {
-            list_installed(&options);
+            list_installed(request, &options);
         } else {
             (undo_is_requested(request) ? apt_undo_answer : answers[request->verb])(request,
                                                                                     &options);

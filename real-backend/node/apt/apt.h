@@ -34,7 +34,7 @@ struct apt_state {
 struct apt_changes {
     struct apt_change *list; /* in apt's order */
     uint32_t count;
-    struct strv removed; /* Remv */
+    struct strv removed; /* Remv, or Purg */
     struct strv kept;    /* "have been kept back" */
 };
 
@@ -53,6 +53,7 @@ void apt_state_done(struct apt_state *state);
 
 /* Output of apt-get -q -s. */
 void apt_parse_simulation(struct apt_changes *ret, const char *output);
+void apt_changes_list_names(const struct apt_changes *changes, struct strv *ret);
 void apt_changes_done(struct apt_changes *changes);
 
 /* Output of apt-get --print-uris: sets the sizes of `changes` (may be NULL), and adds to `ret` each
@@ -124,6 +125,7 @@ struct apt_options {
     struct strv frozen; /* what simulations must not change: NAME=VERSION, or NAME- if absent */
     struct strv preferences; /* records that simulations put before the node's; see policy.h */
     bool conffiles_new, remove_old_kernels;
+    bool fix_broken; /* apt may complete what an interrupted installation has left */
 };
 
 /* argv of apt-get with what every call has. */
@@ -170,6 +172,11 @@ char *apt_sentence(const char *what, const struct node_tool *run);
  * For `scan`, see struct room. */
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
                      const struct strv *repairs, uint64_t freed, const struct plugin_request *scan);
+
+/* Returns whether /boot is too small to install and to repair the packages with these names, even
+ * after `freed` bytes have been deleted there. */
+bool apt_boot_is_short(const struct apt_state *state, const struct strv *installs,
+                       const struct strv *repairs, uint64_t freed);
 
 /* ---- restarts (restart.c) ---- */
 

@@ -10,7 +10,9 @@
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/apt/inventory.h"
 #include "real-backend/node/apt/old_kernels.h"
+#include "real-backend/node/apt/ucf.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/packages/agent_copies.h"
 
 #include <errno.h>
 #include <string.h>
@@ -150,15 +152,22 @@ static void install_all(struct apt_work *work)
     bool again;
     pkg_be_patient();
     apt_tell_lock();
-    edits_begin(work->request->run, apt_list_conffiles);
+    const char *run = work->request->run;
+    edits_begin(run, apt_list_conffiles);
+    if (!pkg_keep_first(&work->why, agent_copies_keep(run, run, "deb")) ||
+        !pkg_keep_first(&work->why, ucf_prepare(work->options->conffiles_new))) {
+        return;
+    }
     if (apt_interrupted(&work->state)) {
-        repair(work);
+        if (old_kernels_remove(work)) { /* the repair may need their space */
+            repair(work);
+        }
         read_state_again(work);
     }
     apt_work_todo(&ids, work, &again);
     if (work->why == NULL && ids.count > 0 && !pkg_asked_to_end() &&
         apt_work_is_exact(work, &ids) && is_staged(work, &ids, &how) && commit(work) &&
-        old_kernels_remove(work, &ids)) {
+        old_kernels_remove(work)) {
         apt_failures_done(&work->failures); /* apt-get tries those again */
         apt_failures_done(&work->spoken);
         run_install(work, &ids, how, again);
@@ -168,6 +177,7 @@ static void install_all(struct apt_work *work)
             apt_mark_finished();
         }
     }
+    ucf_finish();
     read_state_again(work);
 }
 

@@ -2,6 +2,7 @@
 #include "real-backend/node/apt/inventory.h"
 
 #include "core/util/file.h"
+#include "real-backend/node/apt/ucf.h"
 
 #include <errno.h>
 #include <sys/stat.h>
@@ -54,15 +55,18 @@ static bool list_conffiles(const struct apt_package *package, struct strv *prese
 
 void apt_list_conffiles(struct strv *ret)
 {
-    CAU_OWNED char *status = node_read("/var/lib/dpkg/status");
-    bool in_field = false, current;
-    for (char *rest = status, *line; (line = strsep(&rest, "\n")) != NULL;) {
+    const char *const argv[] = {"dpkg-query", "-W", "-f", "${db:Status-Status}\\n${Conffiles}\\n",
+                                NULL};
+    CAU_OWNED char *output = node_tool_output((struct node_tool){.argv = argv, .steady = true});
+    bool is_pending = false, current;
+    for (char *rest = output, *line; (line = strsep(&rest, "\n")) != NULL;) {
         if (*line != ' ') {
-            in_field = streq(line, "Conffiles:");
-        } else if (in_field && apt_split_conffile(line + 1, &current) != NULL) {
+            is_pending = streq(line, "unpacked") || streq(line, "half-installed");
+        } else if (!is_pending && apt_split_conffile(line + 1, &current) != NULL) {
             strv_add(ret, line + 1);
         }
     }
+    ucf_list_files(ret);
 }
 
 bool apt_list_files(const struct apt_package *package, struct strv *ret)

@@ -17,7 +17,7 @@ char *apt_split_conffile(char *row, bool *ret_current);
 /* Adds the paths that dpkg has for a package. Returns false if it cannot read them. */
 bool apt_list_files(const struct apt_package *package, struct strv *ret);
 
-/* Adds the conffiles of all packages. */
+/* Adds the files that ucf manages, and the conffiles except those that dpkg has only unpacked. */
 void apt_list_conffiles(struct strv *ret);
 
 /* Lists the files of an installed package, and copies its conffiles. */

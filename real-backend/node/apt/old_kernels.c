@@ -1,5 +1,6 @@
 /* See old_kernels.h. The packages of one kernel are those whose names have its ABI, such as
- * "6.8.0-31" in linux-image-6.8.0-31-generic and linux-headers-6.8.0-31. */
+ * "6.8.0-31" in linux-image-6.8.0-31-generic and zfs-modules-6.8.0-31-generic, and the unneeded
+ * packages that depend on them. */
 #include "real-backend/node/apt/old_kernels.h"
 
 #include "real-backend/node/apt/inventory.h"
@@ -20,18 +21,26 @@ struct choice {
     const struct apt_options *options;
     const struct apt_state *state;
     const struct strv *allowed; /* NAME=VERSION; NULL allows all */
+    struct strv releases;       /* of all installed kernels */
     struct strv needed;         /* releases and dependencies; a kernel that one names must stay */
+    struct strv reasons;        /* one for each of `needed` */
     struct strv unneeded;       /* names, according to apt */
-    struct strv names, ids, releases; /* the result */
+    struct strv missing;        /* names of the packages that would mend broken dependencies */
+    struct strv names, ids;     /* the packages to remove */
+    struct strv removed, kept;  /* releases; each kept one is followed by its reason */
 };
 
 static void choice_clear(struct choice *choice)
 {
+    strv_clear(&choice->releases);
     strv_clear(&choice->needed);
+    strv_clear(&choice->reasons);
     strv_clear(&choice->unneeded);
+    strv_clear(&choice->missing);
     strv_clear(&choice->names);
     strv_clear(&choice->ids);
-    strv_clear(&choice->releases);
+    strv_clear(&choice->removed);
+    strv_clear(&choice->kept);
 }
 
 /* ---- names ---- */
@@ -58,16 +67,10 @@ static bool has_abi(const char *text, const char *release)
     return false;
 }
 
-static bool is_kernel_part(const char *name)
+static bool has_kernel(const struct strv *names)
 {
-    return starts_with(name, "linux-") || strstr(name, "-kernel") != NULL ||
-           strstr(name, "-headers-") != NULL;
-}
-
-static bool has_kernel(const struct strv *ids)
-{
-    for (uint32_t i = 0; i < ids->count; i++) {
-        if (apt_is_kernel(ids->list[i])) {
+    for (uint32_t i = 0; i < names->count; i++) {
+        if (apt_is_kernel(names->list[i])) {
             return true;
         }
     }
@@ -107,114 +110,213 @@ static bool precedes_running(const struct strv *releases, const char *release, c
     return kernel_compare(release, running) < 0;
 }
 
+static void add_needed(struct choice *choice, const char *text, const char *reason)
+{
+    strv_add(&choice->needed, wire_text(text));
+    strv_add(&choice->reasons, reason);
+}
+
 /* A trial boot starts the waiting kernel, and falls back to the running one. */
-static void add_needed_for_boot(struct strv *needed, const struct strv *releases)
+static void add_needed_for_boot(struct choice *choice)
 {
     struct utsname running;
     kernel_running(&running);
     CAU_OWNED char *waiting = kernel_waiting(&running), *next = bootloader_next();
     CAU_OWNED char *usual = bootloader_default();
-    strv_add(needed, running.release);
-    strv_add(needed, wire_text(waiting));
-    strv_add(needed, wire_text(next));
-    strv_add(needed, wire_text(usual));
-    for (uint32_t i = 0; i < releases->count; i++) {
-        if (precedes_running(releases, releases->list[i], running.release)) {
-            strv_add(needed, releases->list[i]);
+    add_needed(choice, running.release, "is running");
+    add_needed(choice, waiting, "waits for a restart");
+    add_needed(choice, next, "boots next");
+    add_needed(choice, usual, "boots by default");
+    for (uint32_t i = 0; i < choice->releases.count; i++) {
+        if (precedes_running(&choice->releases, choice->releases.list[i], running.release)) {
+            add_needed(choice, choice->releases.list[i], "is the fallback");
         }
     }
 }
 
-/* A rollback restores the old meta-packages, and each of them depends on its kernel. Returns false
- * if that cannot be read. */
-static bool add_needed_for_rollback(struct strv *needed, const char *run)
+/* A rollback restores the old meta-packages, and each of them depends on its kernel. Returns NULL,
+ * or a malloc'd message if that cannot be read. */
+static char *add_needed_for_rollback(struct choice *choice, const char *run)
 {
     UNDO_RECORD record;
     undo_record_load(&record, run);
     for (uint32_t i = 0; i < record.before.count; i++) {
-        const struct undo_package *old = &record.before.items[i];
-        CAU_OWNED char *path = undo_file(&record, old);
-        if (!is_kernel_part(old->name) || access(path, F_OK) != 0) {
+        CAU_OWNED char *path = undo_file(&record, &record.before.items[i]);
+        if (access(path, F_OK) != 0) {
             continue;
         }
         const char *const argv[] = {"dpkg-deb", "--field", path, "Package", "Depends", NULL};
         CAU_OWNED char *fields =
             node_tool_output((struct node_tool){.argv = argv, .limit_ms = QUERY_MS});
         if (fields == NULL) {
-            return false;
+            return xasprintf("cannot read which kernel a rollback needs from %s", path);
         }
-        strv_add(needed, fields);
+        add_needed(choice, fields, "is needed for a rollback");
     }
-    return true;
+    return NULL;
+}
+
+static void add_needed_for_update(struct choice *choice, const struct strv *names)
+{
+    for (uint32_t i = 0; i < names->count; i++) {
+        add_needed(choice, names->list[i], "is being updated");
+    }
+}
+
+/* Returns why the kernel whose ABI is that of `release` is needed, or NULL. */
+static const char *find_need(const struct choice *choice, const char *release)
+{
+    for (uint32_t i = 0; i < choice->needed.count; i++) {
+        if (has_abi(choice->needed.list[i], release)) {
+            return choice->reasons.list[i];
+        }
+    }
+    return NULL;
 }
 
 /* ---- choosing ---- */
 
-/* Adds the packages of one kernel to the result, unless any of them must stay. */
-static void add_if_unneeded(struct choice *choice, const char *release)
+/* Asks apt what is unneeded, and what an interrupted installation still lacks. Returns NULL or a
+ * malloc'd message. */
+static char *list_unneeded(struct choice *choice)
 {
-    STRV names = {0}, ids = {0};
-    for (uint32_t i = 0; i < choice->needed.count; i++) {
-        if (has_abi(choice->needed.list[i], release)) {
-            return;
-        }
-    }
-    for (uint32_t i = 0; i < choice->state->count; i++) {
-        const struct apt_package *package = &choice->state->list[i];
-        if (!apt_is_present(package) || !is_kernel_part(package->name) ||
-            !has_abi(package->name, release)) {
-            continue;
-        }
-        CAU_OWNED char *id = xasprintf("%s=%s", package->name, package->version);
-        bool is_unneeded = strv_contains(&choice->unneeded, package->name);
-        if (streq(package->want, "hold") || (!is_unneeded && apt_is_kernel(package->name)) ||
-            pkg_is_excluded(&choice->options->common, package->name) ||
-            (is_unneeded && choice->allowed != NULL && !strv_contains(choice->allowed, id))) {
-            return;
-        }
-        if (is_unneeded && !strv_contains(&choice->ids, id)) {
-            strv_add(&names, package->name);
-            strv_add(&ids, id);
-        }
-    }
-    strv_add_all(&choice->names, &names);
-    strv_add_all(&choice->ids, &ids);
-    strv_add(&choice->releases, release);
+    CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
+    const struct apt_options options = {.common = choice->options->common,
+                                        .fix_broken = apt_interrupted(choice->state)};
+    char *error = apt_simulate(&changes, &options, "autoremove", NULL, false);
+    strv_add_all(&choice->unneeded, &changes.removed);
+    apt_changes_list_names(&changes, &choice->missing);
+    return error;
 }
 
-/* Lists what apt-get would remove. Returns false if it fails, or would install something. */
-static bool simulate_removal(const struct choice *choice, const char *verb,
-                             const struct strv *names, struct strv *ret)
+/* Lists the packages that apt would remove with `names`. It accepts that request only together with
+ * the missing packages. Returns NULL or a malloc'd message. */
+static char *simulate_removal(const struct choice *choice, const struct strv *names,
+                              struct strv *ret)
 {
     CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
     const struct apt_options options = {.common = choice->options->common};
-    CAU_OWNED char *error = apt_simulate(&changes, &options, verb, names, true);
-    strv_add_all(ret, &changes.removed);
-    return error == NULL && changes.count == 0;
-}
-
-/* Fills in the result. Returns false if there is nothing to remove, or if that is not certain. */
-static bool choose(struct choice *choice)
-{
-    const struct plugin_request *request = choice->request;
-    STRV releases = {0}, runs = {0}, removed = {0};
-    list_releases(choice->state, &releases);
-    if (releases.count < 2 || !simulate_removal(choice, "autoremove", NULL, &choice->unneeded)) {
-        return false;
+    STRV arguments = {0};
+    strv_add_all(&arguments, &choice->missing);
+    for (uint32_t i = 0; i < names->count; i++) {
+        strv_addf(&arguments, "%s-", names->list[i]);
     }
-    add_needed_for_boot(&choice->needed, &releases);
-    undo_store_list_kept(request->run, request->packages.keep_earlier, &runs);
-    for (uint32_t i = 0; i < runs.count; i++) {
-        if (!add_needed_for_rollback(&choice->needed, runs.list[i])) {
-            return false;
+    char *error = apt_simulate(&changes, &options, "install", &arguments, true);
+    strv_add_all(ret, &changes.removed);
+    for (uint32_t i = 0; error == NULL && i < changes.count; i++) {
+        if (!strv_contains(&choice->missing, changes.list[i].name)) {
+            error = xasprintf("apt would install %s instead", changes.list[i].name);
         }
     }
-    for (uint32_t i = 0; i < releases.count; i++) {
-        add_if_unneeded(choice, releases.list[i]);
+    return error;
+}
+
+static bool belongs_to_needed_kernel(const struct choice *choice, const char *name)
+{
+    for (uint32_t i = 0; i < choice->releases.count; i++) {
+        const char *release = choice->releases.list[i];
+        if (has_abi(name, release) && find_need(choice, release) != NULL) {
+            return true;
+        }
     }
-    return choice->names.count > 0 &&
-           simulate_removal(choice, "remove", &choice->names, &removed) &&
-           removed.count == choice->names.count;
+    return false;
+}
+
+/* Returns why the administrator wants a package to stay, or NULL. */
+static const char *find_protection(const struct choice *choice, const struct apt_package *package)
+{
+    return streq(package->want, "hold")                               ? "on hold"
+           : pkg_is_excluded(&choice->options->common, package->name) ? "excluded"
+                                                                      : NULL;
+}
+
+/* Lists the unneeded packages that have a kernel's ABI. Returns NULL, or why the kernel stays. */
+static char *list_own_packages(const struct choice *choice, const char *release, struct strv *ret)
+{
+    for (uint32_t i = 0; i < choice->state->count; i++) {
+        const struct apt_package *package = &choice->state->list[i];
+        if (!apt_is_present(package) || !has_abi(package->name, release)) {
+            continue;
+        }
+        const char *protection = find_protection(choice, package);
+        if (protection != NULL) {
+            return xasprintf("has %s %s", package->name, protection);
+        }
+        if (strv_contains(&choice->unneeded, package->name)) {
+            strv_add(ret, package->name);
+        } else if (apt_is_kernel(package->name)) {
+            return xstrdup("is kept by apt-get autoremove");
+        }
+    }
+    return ret->count > 0 ? NULL : xstrdup("is kept by apt-get autoremove");
+}
+
+/* Adds the packages of one kernel to the choice. Returns NULL, or why the kernel stays. */
+static char *choose_kernel(struct choice *choice, const char *release)
+{
+    STRV own = {0}, names = {0}, ids = {0};
+    const char *need = find_need(choice, release);
+    char *reason = need != NULL ? xstrdup(need) : list_own_packages(choice, release, &own);
+    if (reason != NULL) {
+        return reason;
+    }
+    CAU_OWNED char *error = simulate_removal(choice, &own, &names);
+    if (error != NULL) {
+        return xasprintf("cannot be removed (%s)", error);
+    }
+    for (uint32_t i = 0; i < names.count; i++) {
+        const struct apt_package *package = apt_state_find(choice->state, names.list[i]);
+        if (package == NULL || !strv_contains(&choice->unneeded, package->name) ||
+            find_protection(choice, package) != NULL ||
+            belongs_to_needed_kernel(choice, package->name)) {
+            return xasprintf("is needed by %s", names.list[i]);
+        }
+        strv_addf(&ids, "%s=%s", package->name, package->version);
+        if (choice->allowed != NULL && !strv_contains(choice->allowed, ids.list[i])) {
+            return xstrdup("is not among the plan's removals");
+        }
+    }
+    for (uint32_t i = 0; i < names.count; i++) {
+        strv_add_once(&choice->names, names.list[i]);
+        strv_add_once(&choice->ids, ids.list[i]);
+    }
+    return NULL;
+}
+
+/* Fills in the choice. Returns NULL, or a malloc'd message if it is unknown which kernels are
+ * needed. Nothing is chosen then. */
+static char *choose(struct choice *choice)
+{
+    const struct plugin_request *request = choice->request;
+    STRV runs = {0};
+    list_releases(choice->state, &choice->releases);
+    if (choice->releases.count < 2) {
+        return NULL;
+    }
+    char *error = list_unneeded(choice);
+    add_needed_for_boot(choice);
+    undo_store_list_kept(request->run, request->packages.keep_earlier, &runs);
+    for (uint32_t i = 0; error == NULL && choice->unneeded.count > 0 && i < runs.count; i++) {
+        error = add_needed_for_rollback(choice, runs.list[i]);
+    }
+    for (uint32_t i = 0; error == NULL && i < choice->releases.count; i++) {
+        const char *release = choice->releases.list[i];
+        CAU_OWNED char *reason = choose_kernel(choice, release);
+        if (reason == NULL) {
+            strv_add(&choice->removed, release);
+        } else {
+            strv_addf(&choice->kept, "%s %s", release, reason);
+        }
+    }
+    return error;
+}
+
+/* Returns whether old kernels make way for the packages with these names. */
+static bool needs_space(const struct apt_state *state, const struct strv *installs,
+                        const struct strv *repairs)
+{
+    return has_kernel(installs) || has_kernel(repairs) ||
+           apt_boot_is_short(state, installs, repairs, 0);
 }
 
 /* ---- the stored choice ---- */
@@ -259,42 +361,101 @@ static bool list_planned(const struct plugin_request *request, const struct strv
     return strv_contains(approved, APPROVAL_ONLY_PLANNED);
 }
 
-uint64_t old_kernels_choose(const struct plugin_request *request, const struct apt_options *options,
-                            const struct apt_state *state, const struct apt_changes *changes)
+/* Returns why no more kernels are removed, malloc'd, or NULL if there are none to speak of. */
+static char *describe_obstacle(const struct choice *choice, const char *error)
 {
-    STRV planned = {0}, names = {0};
+    if (!choice->options->remove_old_kernels) {
+        return xstrdup("no kernel is removed, because RemoveOldKernels is false");
+    }
+    if (error != NULL) {
+        return xasprintf("no kernel can be removed: %s", error);
+    }
+    CAU_OWNED char *kept = pkg_name_some(&choice->kept);
+    return choice->kept.count == 0 ? NULL
+                                   : xasprintf("no %skernel can be removed: %s",
+                                               choice->ids.count > 0 ? "further " : "", kept);
+}
+
+uint64_t old_kernels_choose(const struct plugin_request *request, const struct apt_options *options,
+                            const struct apt_state *state, const struct strv *installs,
+                            const struct strv *repairs, char **ret_obstacle)
+{
+    STRV planned = {0};
     bool has_plan = list_planned(request, &options->common.approved, &planned);
     CAU_AT_END(choice_clear)
     struct choice choice = {request, options, state, .allowed = has_plan ? &planned : NULL};
-    for (uint32_t i = 0; i < changes->count; i++) {
-        strv_add(&names, changes->list[i].name);
+    add_needed_for_update(&choice, installs);
+    add_needed_for_update(&choice, repairs);
+    bool removes = options->remove_old_kernels && needs_space(state, installs, repairs);
+    CAU_OWNED char *error = removes ? choose(&choice) : NULL;
+    if (!save_choice(request->run, state, &choice.ids) && error == NULL) {
+        error = xstrdup("cannot write " CHOICE);
     }
-    strv_add_all(&choice.needed, &names); /* an old kernel may be updated, too */
-    if (!options->remove_old_kernels || !has_kernel(&names) || !choose(&choice)) {
-        strv_clear(&choice.ids);
+    uint64_t freed = error == NULL ? room_boot_bytes(&choice.removed) : 0;
+    if (error == NULL) {
+        pkg_say_names(PLUGIN_OLD_KERNELS, "these old kernel packages will be removed", &choice.ids);
+    } else {
+        plugin_say_note("kernels-kept", "no old kernel is removed: %s", error);
     }
-    if (!save_choice(request->run, state, &choice.ids) || choice.ids.count == 0) {
-        return 0;
+    if (apt_boot_is_short(state, installs, repairs, freed)) {
+        *ret_obstacle = describe_obstacle(&choice, error);
     }
-    pkg_say_names(PLUGIN_OLD_KERNELS, "these old kernel packages will be removed", &choice.ids);
-    return room_boot_bytes(&choice.releases);
+    return freed;
 }
 
-bool old_kernels_remove(struct apt_work *work, const struct strv *ids)
+uint64_t old_kernels_predict(void)
 {
-    STRV pending = {0}, removed = {0}, argv = {0};
+    const struct plugin_request request = {.run = ""};
+    const struct apt_options options = {0};
+    CAU_AT_END(apt_state_done) struct apt_state state = {0};
+    CAU_AT_END(choice_clear) struct choice choice = {&request, &options, &state, .allowed = NULL};
+    CAU_OWNED char *error = apt_state_read(&state);
+    error = error != NULL ? error : choose(&choice);
+    return error == NULL ? room_boot_bytes(&choice.removed) : 0;
+}
+
+/* apt-get refuses to work after some interruptions. After others it would configure the unfinished
+ * packages too, which is the repair's job. */
+static void build_removal(struct strv *argv, const struct apt_work *work, const struct strv *names)
+{
+    if (apt_interrupted(&work->state)) {
+        strv_split(argv, "dpkg --remove", " ");
+    } else {
+        apt_get(argv, work->options);
+        strv_split(argv, "-q remove", " ");
+    }
+    strv_add_all(argv, names);
+}
+
+bool old_kernels_remove(struct apt_work *work)
+{
+    STRV pending = {0}, removed = {0}, installs = {0}, repairs = {0}, argv = {0};
     load_choice(work->request->run, &work->state, &pending, &removed);
+    for (uint32_t i = 0; i < work->request->update_count; i++) {
+        const struct apt_item *item = &work->items[i];
+        const struct apt_package *package = apt_state_find(&work->state, item->name);
+        if (!apt_is_present(package) || !streq(package->version, item->version)) {
+            strv_add(&installs, item->name);
+        } else if (!apt_state_has(&work->state, item->name, item->version)) {
+            strv_add(&repairs, item->name);
+        }
+    }
+    if (!work->options->remove_old_kernels || pending.count == 0 ||
+        !needs_space(&work->state, &installs, &repairs)) {
+        return true;
+    }
     CAU_AT_END(choice_clear)
     struct choice choice = {work->request, work->options, &work->state, .allowed = &pending};
-    if (!work->options->remove_old_kernels || pending.count == 0 || !has_kernel(ids) ||
-        !choose(&choice)) {
+    CAU_OWNED char *error = choose(&choice);
+    if (error != NULL) {
+        plugin_say_note("kernels-kept", "no old kernel is removed: %s", error);
+    }
+    if (choice.names.count == 0) {
         return true;
     }
     NODE_TOOL tool = {0};
     plugin_say_progress("removing old kernels");
-    apt_get(&argv, work->options);
-    strv_split(&argv, "-q -oAPT::Get::AutomaticRemove=false remove", " ");
-    strv_add_all(&argv, &choice.names);
+    build_removal(&argv, work, &choice.names);
     apt_call(&tool, &argv, work->options, NULL, NULL);
     if (tool.status != 0) {
         apt_work_fail(work, "removing old kernels (RemoveOldKernels=false skips that)", &tool);

@@ -134,10 +134,17 @@ void apt_parse_simulation(struct apt_changes *ret, const char *output)
         kept = starts_with_n(line, size, "The following packages have been kept back:");
         if (starts_with_n(line, size, "Inst ") && parse_inst(&change, line, size)) {
             *ARRAY_APPEND(ret->list, ret->count) = change;
-        } else if (starts_with_n(line, size, "Remv ")) {
+        } else if (starts_with_n(line, size, "Remv ") || starts_with_n(line, size, "Purg ")) {
             const char *name = line + strlen("Remv ");
             strv_add_n(&ret->removed, name, strcspn(name, " \n"));
         }
+    }
+}
+
+void apt_changes_list_names(const struct apt_changes *changes, struct strv *ret)
+{
+    for (uint32_t i = 0; i < changes->count; i++) {
+        strv_add(ret, changes->list[i].name);
     }
 }
 

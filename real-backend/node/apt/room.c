@@ -130,21 +130,33 @@ static bool renews_initrd(const struct apt_state *state, const char *name)
     return renews;
 }
 
-static void boot_all(struct room *room, const struct apt_state *state,
-                     const struct apt_changes *changes, const struct strv *repairs, uint64_t freed)
+static void boot_all(struct room *room, const struct apt_state *state, const struct strv *installs,
+                     const struct strv *repairs, uint64_t freed)
 {
     uint64_t kernels = 0, initrds = 0;
     bool renews = false;
-    for (uint32_t i = 0; i < changes->count; i++) {
-        kernels += apt_is_kernel(changes->list[i].name);
-        renews = renews || renews_initrd(state, changes->list[i].name);
+    for (uint32_t i = 0; i < installs->count; i++) {
+        kernels += apt_is_kernel(installs->list[i]);
+        renews = renews || renews_initrd(state, installs->list[i]);
     }
     for (uint32_t i = 0; i < repairs->count; i++) {
         initrds += apt_is_kernel(repairs->list[i]);
         renews = renews || renews_initrd(state, repairs->list[i]);
     }
     initrds += kernels + (renews ? 1 : 0);
-    room_need_boot(room, kernels, initrds, freed);
+    if (installs->count + repairs->count > 0) {
+        room_need_boot(room, kernels, initrds, freed);
+    }
+}
+
+bool apt_boot_is_short(const struct apt_state *state, const struct strv *installs,
+                       const struct strv *repairs, uint64_t freed)
+{
+    struct room room = {0};
+    boot_all(&room, state, installs, repairs, freed);
+    bool is_short = room_is_short(&room, "/boot");
+    free(room_end(&room));
+    return is_short;
 }
 
 /* ---- all together ---- */
@@ -162,6 +174,8 @@ char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *ch
     room_need(&room, "/usr", 0, changes->count > 0 ? ROOM_SPARE : 0);
     room_need(&room, "/var/lib/dpkg", 0, changes->count > 0 ? ROOM_SPARE : 0);
     unpack_all(&room, state, changes);
-    boot_all(&room, state, changes, repairs, freed);
+    STRV installs = {0};
+    apt_changes_list_names(changes, &installs);
+    boot_all(&room, state, &installs, repairs, freed);
     return room_end(&room);
 }

@@ -9,6 +9,7 @@
  * arguments select; see pkg_skips_repair() for the exception. */
 #include "real-backend/node/apt/apt.h"
 
+#include "real-backend/node/apt/changelog.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/apt/inventory.h"
 #include "real-backend/node/apt/old_kernels.h"
@@ -18,6 +19,7 @@
 #include "real-backend/node/packages/essential.h"
 #include "real-backend/node/packages/missing.h"
 #include "real-backend/node/packages/proxy.h"
+#include "real-backend/node/packages/room.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -354,7 +356,8 @@ static bool has_kernel_image(const struct apt_package *package)
     return strstr(wire_text(files), "\n/boot/vmlinu") != NULL;
 }
 
-static void offer_change(const struct scan *scan, const struct apt_change *change)
+static void offer_change(const struct scan *scan, const struct apt_change *change, const char *cves,
+                         const char *no_space)
 {
     const struct apt_package *package = apt_state_find(&scan->state, change->name);
     bool restart = scan->options.release != NULL || apt_wants_restart(change->name) ||
@@ -374,14 +377,28 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
         .title = title,
         .description = description,
         .previous = change->old,
-        .undo_obstacle = obstacle,
+        .undo_obstacle = no_space != NULL ? no_space : obstacle,
         .security = apt_origin_is_security(change->origins),
+        .advisories = *cves != '\0' ? cves : NULL,
         .size = change->size,
         .restart = restart,
         .long_restart_hint = restart && change->size > PKG_LONG_RESTART,
         .feature_set = pkg_changes_feature_set(change->name, change->old, change->version),
         .cluster_stack = pkg_replaces_stack(change->name, change->old),
     });
+}
+
+static void offer_changes(const struct scan *scan)
+{
+    STRV ids = {0}, cves = {0};
+    for (uint32_t i = 0; i < scan->changes.count; i++) {
+        strv_addf(&ids, "%s=%s", scan->changes.list[i].name, scan->changes.list[i].version);
+    }
+    apt_find_new_cves(&cves, &scan->options, &ids);
+    CAU_OWNED char *no_space = apt_undo_predict_space(scan->request, &scan->state, &scan->changes);
+    for (uint32_t i = 0; i < scan->changes.count; i++) {
+        offer_change(scan, &scan->changes.list[i], cves.list[i], no_space);
+    }
 }
 
 /* Packages that dpkg has begun and not finished, but for those that are updated anyhow. */
@@ -568,6 +585,8 @@ static char *look(struct scan *scan)
 {
     char *why = refresh(&scan->options);
     why = why != NULL ? why : apt_state_read(&scan->state);
+    /* A kernel that a full /boot kept from being unpacked has left its meta-package broken. */
+    scan->options.fix_broken = apt_interrupted(&scan->state) && !room_fits_kernel();
     why = why != NULL ? why : simulate_upgrade(scan);
     why = why != NULL ? why : check_approved(scan);
     if (why == NULL && scan->options.release != NULL) {
@@ -602,6 +621,24 @@ static char *look(struct scan *scan)
     return why;
 }
 
+/* Chooses the old kernels to remove. Returns a message if the updates do not fit even then. */
+static char *check_space(const struct scan *scan)
+{
+    STRV installs = {0};
+    apt_changes_list_names(&scan->changes, &installs);
+    CAU_OWNED char *obstacle = NULL;
+    uint64_t freed = old_kernels_choose(scan->request, &scan->options, &scan->state, &installs,
+                                        &scan->repairs, &obstacle);
+    if (scan->request->skip_checks) {
+        return NULL;
+    }
+    char *why = apt_room_lacks(&scan->state, &scan->changes, &scan->repairs, freed, scan->request);
+    if (why != NULL && obstacle != NULL) {
+        cau_replace(&why, xasprintf("%s; %s", why, obstacle));
+    }
+    return why;
+}
+
 void apt_scan(const struct plugin_request *request, const struct apt_options *options)
 {
     struct scan scan = {.request = request, .options = *options};
@@ -611,19 +648,14 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
     CAU_OWNED char *why = look(&scan), *unfit = NULL;
     if (why == NULL) {
         old_kernels_report(request, &scan.state);
-        uint64_t freed = old_kernels_choose(request, options, &scan.state, &scan.changes);
-        if (!request->skip_checks) {
-            unfit = apt_room_lacks(&scan.state, &scan.changes, &scan.repairs, freed, request);
-        }
+        unfit = check_space(&scan);
     }
     if (why != NULL) {
         plugin_say_failed(100, "%s", why);
     } else if (unfit != NULL) {
         plugin_say_unfit(unfit);
     } else {
-        for (uint32_t i = 0; i < scan.changes.count; i++) {
-            offer_change(&scan, &scan.changes.list[i]);
-        }
+        offer_changes(&scan);
         for (uint32_t i = 0; i < scan.repairs.count; i++) {
             offer_repair(apt_state_find(&scan.state, scan.repairs.list[i]));
         }

@@ -1,4 +1,5 @@
 /* Staging and probing of the plug-in apt: the exact versions that were offered, downloaded. */
+#include "real-backend/node/apt/changelog.h"
 #include "real-backend/node/apt/undo.h"
 
 /* Downloads `ids`; `ret_missing`: those that are not there afterwards. */
@@ -36,7 +37,7 @@ static void download(struct apt_work *work, const struct strv *ids, bool again,
 void apt_stage(const struct plugin_request *request, const struct apt_options *options)
 {
     struct apt_work work;
-    STRV ids = {0}, missing = {0};
+    STRV ids = {0}, missing = {0}, asked = {0}, cves = {0};
     bool again, any = false;
     bool good = apt_work_init(&work, request, options);
     if (good) {
@@ -54,7 +55,12 @@ void apt_stage(const struct plugin_request *request, const struct apt_options *o
             attributed = attributed && strv_contains(&ids, missing.list[i]);
         }
         for (uint32_t i = 0; i < request->update_count; i++) {
+            strv_add(&asked, request->updates[i].id);
+        }
+        apt_find_new_cves(&cves, options, &asked);
+        for (uint32_t i = 0; i < request->update_count; i++) {
             struct wire_update update = request->updates[i];
+            update.advisories = *cves.list[i] != '\0' ? cves.list[i] : NULL;
             bool lacks = strv_contains(&missing, update.id) ||
                          (work.why != NULL && !attributed && strv_contains(&ids, update.id));
             update.outcome = lacks ? CAU_UPDATE_FAILED : CAU_UPDATE_SUCCEEDED;

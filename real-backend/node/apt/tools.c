@@ -6,6 +6,7 @@
 #include "core/util/clock.h"
 #include "core/util/file.h"
 #include "real-backend/node/apt/dpkg_state.h"
+#include "real-backend/node/apt/ucf.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/proxy.h"
 
@@ -25,6 +26,7 @@ static void run_once(struct node_tool *ret, const struct strv *argv, bool conffi
                      cau_msec limit_ms, void (*line)(void *ctx, const char *line, size_t size),
                      void *ctx)
 {
+    CAU_OWNED char *ucf_override = conffiles_new ? ucf_build_override() : NULL;
     /* nobody is asked anything, and nothing restarts services behind the cluster's back */
     const char *const quiet[] = {
         "DEBIAN_FRONTEND=noninteractive",
@@ -32,7 +34,7 @@ static void run_once(struct node_tool *ret, const struct strv *argv, bool conffi
         "APT_LISTCHANGES_FRONTEND=none",
         "APT_LISTBUGS_FRONTEND=none",
         "NEEDRESTART_MODE=l",
-        conffiles_new ? "UCF_FORCE_CONFFNEW=1" : "UCF_FORCE_CONFFOLD=1",
+        ucf_override, /* last, since it may be NULL */
         NULL,
     };
     *ret = (struct node_tool){
@@ -94,15 +96,18 @@ void apt_tell_lock(void)
 
 void apt_get(struct strv *argv, const struct apt_options *options)
 {
-    /* phased updates: the same on all nodes; policy.h has the exceptions */
+    /* phased updates: the same on all nodes; policy.h has the exceptions. Only old_kernels.h
+     * removes unneeded packages, because apt knows nothing of rollbacks and trial boots. */
     strv_split(argv,
-               "apt-get -y -o Dpkg::Use-Pty=0 "
+               "apt-get -y -o Dpkg::Use-Pty=0 -o APT::Get::AutomaticRemove=false "
                "-o APT::Get::Always-Include-Phased-Updates=true -o",
                " ");
     strv_addf(argv, "DPkg::Lock::Timeout=%lld", (long long)options->common.lock_wait_ms / 1000);
     if (options->release != NULL) {
         strv_split(argv, options->release->options, " ");
-        strv_split(argv, "-oAPT::Get::Fix-Broken=true", " "); /* what an interrupted upgrade left */
+    }
+    if (options->release != NULL || options->fix_broken) {
+        strv_add(argv, "-oAPT::Get::Fix-Broken=true");
     }
 }
 

@@ -4,6 +4,7 @@
 #include "core/util/file.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/apt/inventory.h"
+#include "real-backend/node/apt/ucf.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -14,7 +15,7 @@
 /* Without sources apt can use nothing but the kept files. */
 #define RESTORE                                                                                    \
     "-oDir::Etc::SourceList=/dev/null -oDir::Etc::SourceParts=/dev/null -oDir::Cache::pkgcache= "  \
-    "-oDir::Cache::srcpkgcache= -oAPT::Get::AutomaticRemove=false -oAPT::Get::Purge=false "        \
+    "-oDir::Cache::srcpkgcache= -oAPT::Get::Purge=false "                                          \
     "-q --allow-downgrades --no-install-recommends --reinstall --fix-broken "                      \
     "-oDpkg::Options::=--force-confdef -oDpkg::Options::=--force-confold"
 
@@ -375,17 +376,22 @@ static char *apply(void *context, const struct undo_plan *plan, bool *ret_restar
 {
     const struct apt_work *work = context;
     apt_tell_lock();
+    char *failure = ucf_prepare(false);
+    if (failure != NULL) {
+        return failure;
+    }
     if (apt_interrupted(
             &work->state)) { /* apt insists on this, even if the bad version fails again */
         free(run_command(work, "dpkg --force-confdef --force-confold --configure -a", NULL, NULL));
     }
-    char *failure = restore_conffiles(work, plan);
+    failure = restore_conffiles(work, plan);
     if (failure != NULL) {
         return failure;
     }
     apt_mark_begun(work->options);
     failure = install(work, plan);
     failure = failure != NULL ? failure : reinstall_incomplete(work, plan);
+    ucf_finish();
     char *why = restore_marks(work, plan);
     if (failure != NULL) {
         free(why);
@@ -448,7 +454,7 @@ void apt_undo_prepare(struct apt_work *work, struct apt_changes *changes)
     for (uint32_t i = 0; i < changes->removed.count; i++) {
         undo_list_add(&staged.removals, (struct undo_package){.name = changes->removed.list[i]});
     }
-    undo_prepare(&undo, &staged);
+    pkg_keep_first(&work->why, undo_prepare(&undo, &staged));
 }
 
 static bool all_unpacked(const struct apt_state *state, const struct undo_list *packages)
@@ -499,6 +505,25 @@ void apt_undo_answer(const struct plugin_request *request, const struct apt_opti
     struct undo undo = undo_of(&work);
     undo_answer(&undo, &options->common);
     apt_state_done(&work.state);
+}
+
+char *apt_undo_predict_space(const struct plugin_request *request, const struct apt_state *state,
+                             const struct apt_changes *changes)
+{
+    uint64_t files = 0, installation = 0, download = 0;
+    for (uint32_t i = 0; i < changes->count; i++) {
+        const struct apt_package *old = apt_state_find(state, changes->list[i].name);
+        files += apt_is_present(old) ? old->installed : 0;
+        installation += changes->list[i].installed;
+        download += changes->list[i].size;
+    }
+    for (uint32_t i = 0; i < changes->removed.count; i++) {
+        const struct apt_package *old = apt_state_find(state, changes->removed.list[i]);
+        files += apt_is_present(old) ? old->installed : 0;
+    }
+    return undo_is_predicted(request) && changes->count > 0
+               ? undo_predict_space(files, installation, download)
+               : NULL;
 }
 
 char *apt_undo_predict(const struct plugin_request *request, const struct apt_options *options,

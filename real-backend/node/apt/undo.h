@@ -14,6 +14,10 @@ void apt_undo_answer(const struct plugin_request *request, const struct apt_opti
 /* After an installation, removes from the run's record the packages that have lost no files. */
 void apt_undo_forget_unchanged(const struct apt_work *work);
 
+/* Returns why none of the changes could be undone for lack of space, malloc'd; or NULL. */
+char *apt_undo_predict_space(const struct plugin_request *request, const struct apt_state *state,
+                             const struct apt_changes *changes);
+
 /* Returns wire_update.undo_obstacle for a change, malloc'd. */
 char *apt_undo_predict(const struct plugin_request *request, const struct apt_options *options,
                        const struct apt_change *change);

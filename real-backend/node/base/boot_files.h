@@ -8,8 +8,9 @@
 
 /* Both return a malloc'd message, or NULL if the file is sound or that cannot be determined. */
 
-/* Compares the quorum settings and the nodes in the file with those of the running Corosync. */
-char *corosync_conf_check(void);
+/* Runs `corosync -t`, and compares what must agree with the running cluster. If the file is sound
+ * and uses a key, `ret_key_checksum` gets a malloc'd checksum of it. That may be NULL. */
+char *corosync_conf_check(char **ret_key_checksum);
 
 /* Finds an entry that systemd needs for the boot, but could not mount. */
 char *fstab_check(void);

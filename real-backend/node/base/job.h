@@ -13,8 +13,9 @@
 
 struct node_job {
     const struct wire_request *request;
-    int out;          /* lines go there */
-    bool clusterless; /* no Pacemaker: the store is a file (store.h) */
+    int out; /* lines go there */
+    enum cluster_kind kind;
+    const struct document_store *store; /* of that kind; NULL: the CIB */
 };
 
 /* A verb: says any number of updates and notes, and exactly one END, its last line. */
@@ -31,6 +32,7 @@ node_verb node_measure;                         /* MEASURE: measure.c */
 node_verb node_schedule;                        /* SCHEDULE: query.c */
 node_verb node_uses;                            /* USES: uses.c */
 node_verb node_check;                           /* CHECK: probe.c */
+node_verb node_remove;                          /* REMOVE: remove.c */
 node_verb node_history, node_keep;              /* save.c */
 
 /* node_plugin with a step on each side of the plug-in's work, after the lock was checked and before

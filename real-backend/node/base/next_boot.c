@@ -51,7 +51,7 @@ char *next_boot_check(struct node_job *job)
 
 char *next_boot_check_files(const struct node_job *job, bool boots)
 {
-    char *problem = job->clusterless ? NULL : corosync_conf_check();
+    char *problem = job->kind == KIND_PACEMAKER ? corosync_conf_check(NULL) : NULL;
     return problem == NULL && boots ? fstab_check() : problem;
 }
 

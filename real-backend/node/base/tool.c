@@ -163,7 +163,8 @@ static bool take(struct node_tool_run *run, int which)
     if (got <= 0) {
         return got < 0 && (errno == EAGAIN || errno == EINTR);
     }
-    run->owed[which] -= got < run->owed[which] ? (int)got : run->owed[which];
+    int owed = run->owed[which];
+    run->owed[which] = got < owed ? owed - (int)got : 0;
     if (room) {
         bool ends_line = memchr(stream->data + stream->size, '\n', (size_t)got) != NULL;
         stream->size += (size_t)got;

@@ -99,13 +99,20 @@ static void copy_entry(struct cau_text *text, const char *entry, const char *rel
     cau_text_say(text, is_new ? "\tboot\n\treboot\n}\n" : "}\n");
 }
 
-/* `config` with our script in place of an earlier one; NULL if it lacks one of the two entries. */
-static char *with_script(char *config, const char *waiting, const char *running)
+/* Returns whether `config` had our script. */
+static bool erase_script(char *config)
 {
     char *begin = strstr(config, BEGIN), *end = begin == NULL ? NULL : strstr(begin, END);
     if (end != NULL) {
         memmove(begin, end + strlen(END), strlen(end + strlen(END)) + 1);
     }
+    return end != NULL;
+}
+
+/* `config` with our script in place of an earlier one; NULL if it lacks one of the two entries. */
+static char *with_script(char *config, const char *waiting, const char *running)
+{
+    erase_script(config);
     const char *first = find(config, "menuentry"), *old = first;
     while (*old != '\0' && !loads(old, running)) {
         old = find(line_after(old), "menuentry");
@@ -292,4 +299,44 @@ bool trial_judge(const char *running)
         free(edit("set", "caucus_trial=failed", NULL)); /* "begun" has the same effect on GRUB */
     }
     return node_has(FELL_BACK) || (node_has(LAST_FAILED) && trial_has_failed());
+}
+
+/* ---- removal ---- */
+
+static bool file_contains(const char *path, const char *text)
+{
+    CAU_OWNED char *content = node_read("%s", path);
+    return strstr(wire_text(content), text) != NULL;
+}
+
+static bool has_variables(void)
+{
+    return file_contains(ENVIRONMENT, "\ncaucus_trial=") ||
+           file_contains(ENVIRONMENT, "\ncaucus_kernel=");
+}
+
+bool trial_is_open(void)
+{
+    return file_contains(CONFIG, BEGIN) && file_contains(ENVIRONMENT, "\ncaucus_trial=");
+}
+
+bool trial_has_traces(void)
+{
+    return file_contains(CONFIG, BEGIN) || has_variables();
+}
+
+char *trial_remove_traces(void)
+{
+    struct stat about;
+    CAU_OWNED char *path = node_path(CONFIG), *config = node_read(CONFIG);
+    if (config != NULL && erase_script(config)) {
+        if (lstat(path, &about) < 0 || !S_ISREG(about.st_mode) || node_has(CONFIG ".sig")) {
+            return xstrdup(CONFIG " is a link or is signed; run `update-grub`");
+        }
+        int rc = cau_file_replace(path, about.st_mode & 0777, config, strlen(config));
+        if (rc < 0) {
+            return xasprintf(CONFIG ": %s", strerror(-rc));
+        }
+    }
+    return has_variables() ? edit("unset", "caucus_trial", "caucus_kernel") : NULL;
 }

@@ -26,4 +26,13 @@ bool trial_judge(const char *running);
 /* Does GRUB start the old kernel because the newest has failed? */
 bool trial_has_failed(void);
 
+/* Does a trial, pending or failed, decide which kernel GRUB starts next? */
+bool trial_is_open(void);
+
+/* Do GRUB's files have the script or the variables of a trial? */
+bool trial_has_traces(void);
+
+/* Removes those; the trial must not be open. Returns NULL, or a malloc'd message. */
+char *trial_remove_traces(void);
+
 #endif

@@ -1,6 +1,7 @@
 /* The probes of a node's package manager. None of them uses the network. */
 #include "core/util/file.h"
 #include "real-backend/node/apt/dpkg_state.h"
+#include "real-backend/node/apt/old_kernels.h"
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/base/environment.h"
 #include "real-backend/node/base/kernel.h"
@@ -8,6 +9,7 @@
 #include "real-backend/node/packages/proxy.h"
 #include "real-backend/node/packages/room.h"
 #include "real-backend/node/packages/undo_record.h"
+#include "real-backend/node/packages/verify.h"
 #include "real-backend/node/rpm/rpm.h"
 
 #include <glob.h>
@@ -19,7 +21,7 @@
 static const struct manager {
     const char *name, *repair, *clean;
     const char *repositories, *proxy_file; /* NULL: apt, which is asked instead */
-    const char *release_locks[4];          /* files that can set $releasever; the first counts */
+    const char *release_locks[3];          /* files that can set $releasever; the first counts */
 } managers[] = {
     {"apt",
      "dpkg --configure -a && apt-get --fix-broken install",
@@ -32,7 +34,7 @@ static const struct manager {
      "dnf clean packages && dnf remove --oldinstallonly",
      "/etc/yum.repos.d/*.repo",
      "/etc/dnf/dnf.conf",
-     {"/etc/dnf/dnf.conf", "/etc/dnf/vars/releasever", "/etc/yum/vars/releasever"}},
+     {"/etc/dnf/vars/releasever", "/etc/yum/vars/releasever"}},
     {"zypper",
      "zypper verify",
      "zypper clean && zypper purge-kernels",
@@ -207,13 +209,12 @@ static bool say_repository(const struct probe *probe, const char *section, const
  * a node's region, or a secret. */
 static void report_release_lock(const struct probe *probe, const struct manager *used)
 {
+    /* Nodes are compared by their whole notes, so the remedy names the file that outranks all. */
+    CAU_OWNED char *remedy = xasprintf("${EDITOR:-vi} %s", used->release_locks[0]);
     for (const char *const *path = used->release_locks; *path != NULL; path++) {
         CAU_OWNED char *text = node_read("%s", *path);
-        CAU_OWNED char *release = ends_with(*path, ".conf")
-                                      ? setting(text, "releasever", "")
-                                      : xstrndup(wire_text(text), strcspn(wire_text(text), "\n"));
+        CAU_OWNED char *release = xstrndup(wire_text(text), strcspn(wire_text(text), "\n"));
         if (*release != '\0') {
-            CAU_OWNED char *remedy = xasprintf("${EDITOR:-vi} %s", *path);
             probe_say(probe, remedy, "a lock on the release %.40s", release);
             return;
         }
@@ -298,6 +299,29 @@ void probe_packages(const struct probe *probe)
     }
 }
 
+/* The operand has a pattern of files in each line. */
+void probe_changed_agents(const struct probe *probe)
+{
+    bool is_deb = streq(manager()->name, "apt");
+    STRV patterns = {0};
+    CHANGED_FILES changed = {0};
+    strv_split(&patterns, probe->operand, "\n");
+    CAU_OWNED char *error = verify_agents(&changed, is_deb ? "deb" : "rpm", &patterns);
+    if (error != NULL) {
+        probe_say(probe, manager()->repair, "its agents could not be checked for changes: %s",
+                  error);
+    }
+    for (uint32_t i = 0; i < changed.paths.count; i++) {
+        CAU_TEXT(remedy);
+        cau_text_say(&remedy, is_deb ? "dpkg --verify " : "rpm --verify ");
+        cau_text_word(&remedy, changed.packages.list[i]);
+        probe_say(probe, remedy.data,
+                  "%s was changed, and an update of %s overwrites it; keep your version under "
+                  "another name or provider",
+                  changed.paths.list[i], changed.packages.list[i]);
+    }
+}
+
 /* Returns the bytes that dnf frees in /boot for a new kernel, if it has as many as it may keep. */
 static uint64_t find_freed_by_dnf(void)
 {
@@ -317,6 +341,17 @@ static uint64_t find_freed_by_dnf(void)
     return limit > 0 && count >= limit ? room_boot_bytes(&oldest) : 0;
 }
 
+/* Returns the bytes that a run frees in /boot for a new kernel. */
+static uint64_t find_freed(const struct probe *probe)
+{
+    if (streq(manager()->name, "dnf")) {
+        return find_freed_by_dnf();
+    }
+    bool removes = streq(manager()->name, "apt") && !streq(probe->operand, "false");
+    return removes && !room_fits_kernel() ? old_kernels_predict() : 0; /* apt takes seconds */
+}
+
+/* The operand is the value of the argument RemoveOldKernels. */
 void probe_room(const struct probe *probe)
 {
     struct room room = {0};
@@ -328,7 +363,7 @@ void probe_room(const struct probe *probe)
     room_begin(&room);
     room_need(&room, "/usr", 0, ROOM_USUAL);
     room_need(&room, "/var", 0, ROOM_USUAL);
-    room_need_boot(&room, 1, 1, streq(manager()->name, "dnf") ? find_freed_by_dnf() : 0);
+    room_need_boot(&room, 1, 1, find_freed(probe));
     CAU_OWNED char *why = room_end(&room);
     if (why != NULL) {
         probe_say(probe, manager()->clean, "lacks the disk space for a new kernel: %s", why);

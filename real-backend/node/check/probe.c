@@ -5,7 +5,9 @@
 #include "core/util/plain.h"
 #include "real-backend/node/base/boot_files.h"
 #include "real-backend/node/base/distribution.h"
+#include "real-backend/node/base/links.h"
 #include "real-backend/node/base/self.h"
+#include "real-backend/node/base/shutdown.h"
 #include "real-backend/node/base/xml.h"
 #include "real-backend/node/confine.h"
 #include "real-backend/node/packages/packages.h"
@@ -14,8 +16,7 @@
 #include <stdarg.h>
 #include <unistd.h>
 
-#define AGENT     "/usr/lib/ocf/resource.d/caucus/update"
-#define LOGIND_MS 3000 /* a run waits for it */
+#define AGENT "/usr/lib/ocf/resource.d/caucus/update"
 
 void probe_say(const struct probe *probe, const char *remedy, const char *format, ...)
 {
@@ -113,23 +114,25 @@ static void restart(const struct probe *probe)
         probe_say(probe, "systemctl unmask reboot.target",
                   "cannot restart: reboot.target is masked");
     }
-    const char *const argv[] = {"systemd-inhibit", "--list", "--no-legend", "--no-pager", NULL};
-    CAU_OWNED char *locks =
-        node_tool_output((struct node_tool){.argv = argv, .limit_ms = LOGIND_MS});
-    for (char *rest = locks, *line; (line = strsep(&rest, "\n")) != NULL;) {
-        STRV columns = {0}; /* the first says who, the last is the mode */
-        strv_split(&columns, line, " ");
-        if (strstr(line, "shutdown") != NULL &&
-            strcmp(columns.list[columns.count - 1], "block") == 0) {
-            probe_say(probe, "systemd-inhibit --list", "%s inhibits restarts", columns.list[0]);
-        }
+    CAU_OWNED char *inhibitors = shutdown_inhibitors(), *scheduled = shutdown_scheduled();
+    if (inhibitors != NULL) {
+        probe_say(probe, "systemd-inhibit --list", "%s inhibits restarts", inhibitors);
+    }
+    if (scheduled != NULL) {
+        probe_say(probe, "shutdown -c",
+                  "has scheduled %s, which may come while another node is out", scheduled);
     }
 }
 
 static void boot_files(const struct probe *probe)
 {
-    CAU_OWNED char *corosync = probe->job->clusterless ? NULL : corosync_conf_check();
+    CAU_OWNED char *key = NULL;
+    CAU_OWNED char *corosync =
+        probe->job->kind == KIND_PACEMAKER ? corosync_conf_check(&key) : NULL;
     CAU_OWNED char *fstab = fstab_check();
+    if (key != NULL) {
+        node_say_note(probe->job, "corosync-key", key);
+    }
     if (corosync != NULL) {
         probe_say(probe, "${EDITOR:-vi} " COROSYNC_CONF,
                   "will not be restarted, because it might not rejoin: %s", corosync);
@@ -283,6 +286,11 @@ static void managed_unit(const struct probe *probe)
     }
 }
 
+static void links(const struct probe *probe)
+{
+    links_send(probe->job);
+}
+
 static void exists(const struct probe *probe)
 {
     if (node_has("%s", probe->operand)) {
@@ -318,7 +326,13 @@ static const struct {
     {"fences", fences},
     {"devices-up", devices_up},
     {"managed-units", managed_unit},
+    {"links", links},
+    {"changed-agents", probe_changed_agents},
     {"exists", exists},
+    {"distinct-machines", probe_identity},
+    {"patroni-setup", probe_patroni_setup},
+    {"patroni-runs", probe_patroni_runs},
+    {"etcd", probe_etcd_unit},
 };
 
 void node_check(struct node_job *job)

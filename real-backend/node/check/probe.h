@@ -25,7 +25,10 @@ bool probe_is_masked(const char *unit);
 /* packages.c */
 typedef void probe_fn(const struct probe *probe);
 probe_fn probe_packages, probe_auto_updates, probe_sources, probe_proxy, probe_room,
-    probe_undo_store;
+    probe_undo_store, probe_changed_agents;
+
+/* patroni.c */
+probe_fn probe_identity, probe_patroni_setup, probe_patroni_runs, probe_etcd_unit;
 
 /* state.c */
 probe_fn probe_state;

@@ -124,7 +124,10 @@ static void append_attribute(struct cau_text *xml, const struct attribute_sets *
         bool clashes = strstr(sets->document, taken) != NULL;
         CAU_OWNED char *set =
             first != NULL ? xstrdup(first) : xasprintf("%s%s", new_set, clashes ? "-caucus" : "");
-        CAU_OWNED char *id = xasprintf("%s-%s", set, wire_text(pair->name));
+        const char *origin = !streq(sets->kind, "instance_attributes") ? ""
+                             : first != NULL                           ? ATTRIBUTE_ADDED
+                                                                       : ATTRIBUTE_ADDED_WITH_SET;
+        CAU_OWNED char *id = xasprintf("%s-%s%s", set, wire_text(pair->name), origin);
         append_pair(xml, sets->kind, set, id, pair);
     }
 }

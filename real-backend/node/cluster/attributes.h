@@ -8,6 +8,11 @@
 
 #include "real-backend/node/base/job.h"
 
+/* The id of a node attribute that Caucus adds ends in one of these, the second if its set is new
+ * too. The other tools keep ids, so `caucus remove` can tell what was there before. */
+#define ATTRIBUTE_ADDED          ".caucus"
+#define ATTRIBUTE_ADDED_WITH_SET ".caucus-set"
+
 /* The attribute sets of one element, within XML that cibadmin printed. */
 struct attribute_sets {
     const char *document;

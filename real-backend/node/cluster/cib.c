@@ -12,6 +12,8 @@
 
 #define QUERY_MS      5000  /* it answers after 10 ms, or hangs as long as a membership changes */
 #define WRITE_MS      30000 /* a write waits until the membership has changed */
+#define RC_NO_RIGHT   4
+#define RC_INVALID    78 /* the result would not conform to the schema */
 #define RC_DISCONNECT 102
 #define RC_NO_OBJECT  105
 #define RC_TIMEOUT    124
@@ -21,7 +23,8 @@ static enum cib_answer answer_of(int status)
     return status == 0 ? CIB_DONE : status == RC_NO_OBJECT ? CIB_NO_PLACE : CIB_SILENT;
 }
 
-enum cib_answer cib_modify(const struct cau_text *xpath, const struct cau_text *xml, char **ret_why)
+enum cib_answer cib_modify_or_refuse(const struct cau_text *xpath, const struct cau_text *xml,
+                                     char **ret_why)
 {
     const char *const argv[] = {"cibadmin", "--modify", "--xpath", xpath->data, "--xml-pipe", NULL};
     NODE_TOOL tool = {.argv = argv, .input = xml->data, .limit_ms = WRITE_MS, .steady = true};
@@ -37,7 +40,13 @@ enum cib_answer cib_modify(const struct cau_text *xpath, const struct cau_text *
                                   : xasprintf("cibadmin exited with status %d: %.300s", tool.status,
                                               tool.errors);
     }
-    return answer;
+    return tool.status == RC_INVALID || tool.status == RC_NO_RIGHT ? CIB_REFUSED : answer;
+}
+
+enum cib_answer cib_modify(const struct cau_text *xpath, const struct cau_text *xml, char **ret_why)
+{
+    enum cib_answer answer = cib_modify_or_refuse(xpath, xml, ret_why);
+    return answer == CIB_REFUSED ? CIB_SILENT : answer;
 }
 
 enum cib_answer cib_upgrade(char **ret_why)

@@ -3,7 +3,7 @@
  * A write that was refused is explained by reading again. The CIB believes in its quorum for some
  * seconds after Corosync has lost it, hence Corosync is asked after each write. */
 #include "real-backend/node/base/say.h"
-#include "real-backend/node/cluster/store.h"
+#include "real-backend/node/cluster/document.h"
 #include "real-backend/node/cluster/waiting.h"
 
 #include <inttypes.h>
@@ -141,8 +141,8 @@ void node_lock_write(struct node_job *job)
 static char *present_lock(const struct node_job *job, cau_msec total_ms)
 {
     CAU_AT_END(cib_store_done) struct cib_store store = {0};
-    if (job->clusterless) {
-        return local_lock();
+    if (job->store != NULL) {
+        return document_read_lock(job->store);
     }
     bool known = cib_store_await(&store, total_ms) == CIB_DONE && cib_quorate();
     return known ? xstrdup(wire_text(store.lock)) : NULL;
@@ -154,6 +154,10 @@ enum cau_result_code node_held(const struct node_job *job)
     uint64_t epoch;
     if (!node_key_fits(key, &epoch) || !node_epoch_see(key, epoch, false)) {
         return CAU_RC_STALE;
+    }
+    /* Such a node relies on the coordinator, which renews the lock before each change. */
+    if (job->store != NULL && !job->store->is_reachable()) {
+        return node_epoch_see(key, epoch, true) ? CAU_RC_OK : CAU_RC_STALE;
     }
     CAU_OWNED char *lock = present_lock(job, HELD_MS);
     bool held = lock != NULL && node_key_holds(key, lock);

@@ -7,7 +7,6 @@
 
 #include <sys/stat.h>
 
-#define AGENTS    "/usr/lib/ocf/resource.d/caucus"
 #define PRIMITIVE "//resources//primitive[@id='" ROLE_ID "']"
 #define META      ROLE_ID "-meta_attributes" /* as pcs and crm_resource would call them */
 #define WISH      ROLE_ID "-move"
@@ -101,8 +100,8 @@ static void prepare(struct node_job *job)
                      (int)strcspn(why, "\n"), why);
         return;
     }
-    CAU_OWNED char *folder = node_path(AGENTS);
-    CAU_OWNED char *path = node_path(AGENTS "/update");
+    CAU_OWNED char *folder = node_path(ROLE_AGENTS);
+    CAU_OWNED char *path = node_path(ROLE_AGENTS "/update");
     umask(022); /* Pacemaker's controller, which is not root, reads what the agent says of itself */
     mkdir(folder, 0755);
     int rc = cau_file_replace(path, 0755, agent, strlen(agent));

@@ -10,7 +10,8 @@
 
 #include "real-backend/node/base/job.h"
 
-#define ROLE_ID "caucus-role"
+#define ROLE_ID     "caucus-role"
+#define ROLE_AGENTS "/usr/lib/ocf/resource.d/caucus"
 
 node_verb node_role;
 

@@ -85,6 +85,14 @@ bool node_key_holds(const char *key, const char *lock)
     return size > 0 && strncmp(lock, key, size) == 0 && lock[size] == ':';
 }
 
+uint64_t node_epoch_highest(void)
+{
+    CAU_OWNED char *key = node_read(NODE_RUN "/epoch");
+    uint64_t epoch;
+    node_key_fits(wire_text(key), &epoch);
+    return epoch;
+}
+
 /* The file holds the key; two jobs at once take turns. A node whose disk or memory is full still
  * asks the store, so a failure to remember is no failure. */
 bool node_epoch_see(const char *key, uint64_t epoch, bool good)
@@ -93,10 +101,7 @@ bool node_epoch_see(const char *key, uint64_t epoch, bool good)
     uint64_t seen = 0;
     if (fd >= 0) {
         flock(fd, LOCK_EX);
-        CAU_OWNED char *newest = node_read(NODE_RUN "/epoch");
-        if (newest != NULL) {
-            node_key_fits(newest, &seen);
-        }
+        seen = node_epoch_highest();
         if (good && epoch > seen) {
             node_write(NODE_RUN "/epoch", key);
         }

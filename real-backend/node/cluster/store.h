@@ -24,7 +24,7 @@
  *     transient attribute        caucus-state: the node's state as it was told last; gone with its
  *                                next boot
  *     constraints                rsc_location "caucus-back-ROLE", void by itself after a while
- *                                rsc_location "caucus-hold-...", until it is released (hold.h)
+ *                                rsc_location "caucus-ban-...", until it is lifted (ban.h)
  *
  * Rules of every write that decides: it is one cibadmin --modify with a condition in its XPath, so
  * that looking and writing are one step; the condition demands quorum and, for effects, the lock
@@ -62,12 +62,35 @@
 #define STORE_TRIAL         STORE_BACK "trial." /* and the drained node's id; see trial_move.h */
 #define STORE_BACK_LIMIT_MS ((cau_msec)10 * 60 * 1000)
 
-/* All of it at one moment; of a file also the node's own marks. After a read no text is NULL. */
+/* What etcd records of one node. No text is NULL. */
+struct store_node {
+    const char *name;
+    const char *by, *note, *state; /* like STORE_BY, STORE_SERVICES and STORE_STATE */
+    const char *ban;               /* the id of its copy's ban */
+    cau_msec failed_at;            /* Patroni did not start when its standby ended; or 0 */
+    bool draining;                 /* its standby has begun, but PostgreSQL may still run */
+    bool excluded;                 /* from all runs */
+};
+
+/* A member of Patroni that etcd remembers while it is stopped. */
+struct store_member {
+    const char *name, *hosts;
+};
+
+/* All of it at one moment; of a file also the node's own marks. After a read, only those texts
+ * are NULL that say so. */
 struct node_store {
     const char *lock, *progress, *request;
     const char *by;
+    const char *holder, *marks; /* not in that file, but beside it; may be NULL */
     uint64_t ack;
     bool standby, maintenance;
+
+    /* Only in etcd: see node/patroni/state.h. */
+    const char *waiting; /* the RunIds of waiting.h, separated by blanks */
+    struct store_member *members;
+    struct store_node *nodes;
+    uint32_t member_count, node_count, version;
 };
 extern const struct cau_fields node_store_fields; /* the file, one JSON object */
 
@@ -91,15 +114,7 @@ bool node_key_holds(const char *key, const char *lock);
 /* The newest epoch whose key was good here is remembered until the next boot. False: `epoch` is
  * older than one that was seen. */
 bool node_epoch_see(const char *key, uint64_t epoch, bool good);
-
-/* ---- the file, of a machine without Pacemaker (local.c) ---- */
-
-node_verb local_lock_read, local_lock_write, local_suspend, local_resume, local_ack, local_ask,
-    local_nothing;
-char *local_lock(void);   /* malloc'd, "" = none; NULL: it cannot be read */
-char *local_text(void);   /* the file's text, malloc'd, "" when there is none */
-char *local_holder(void); /* who has its lock, from a file beside it; likewise */
-char *local_marks(void);  /* likewise */
+uint64_t node_epoch_highest(void); /* the remembered one, or 0 */
 
 /* ---- the CIB (cib.c) ---- */
 
@@ -109,7 +124,7 @@ char *local_marks(void);  /* likewise */
 
 enum cib_answer {
     CIB_DONE,
-    CIB_REFUSED,  /* and nothing has changed (upgrades only) */
+    CIB_REFUSED,  /* and nothing has changed */
     CIB_NO_PLACE, /* the XPath found nothing: a condition in it does not hold */
     CIB_SILENT,   /* no answer, or none that can be understood: it may have happened */
 };
@@ -117,6 +132,9 @@ enum cib_answer {
 /* `ret_why`: what cibadmin said about a failure, malloc'd, or NULL. */
 enum cib_answer cib_modify(const struct cau_text *xpath, const struct cau_text *xml,
                            char **ret_why);
+/* The same, but a write that Pacemaker rejects is CIB_REFUSED instead of CIB_SILENT. */
+enum cib_answer cib_modify_or_refuse(const struct cau_text *xpath, const struct cau_text *xml,
+                                     char **ret_why);
 enum cib_answer cib_query(const char *xpath, char **ret_xml);
 enum cib_answer cib_delete_all(const char *xpath);
 

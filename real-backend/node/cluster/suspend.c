@@ -9,7 +9,7 @@
 #include "core/util/clock.h"
 #include "core/util/strv.h"
 #include "real-backend/node/cluster/attributes.h"
-#include "real-backend/node/cluster/hold.h"
+#include "real-backend/node/cluster/ban.h"
 #include "real-backend/node/cluster/located.h"
 #include "real-backend/node/cluster/look_cluster.h"
 #include "real-backend/node/cluster/store.h"
@@ -67,7 +67,7 @@ static bool request_fits(const struct wire_request *request)
         struct back back;
         fits = back_of(wire_text(request->away[i]), &back);
     }
-    return fits && hold_request_is_valid(request);
+    return fits && ban_request_is_valid(request);
 }
 
 /* The place: a configuration where the lock is held under the key and the node has its id. */
@@ -124,7 +124,7 @@ static enum cib_answer write_node(const struct wire_request *request, const stru
                     request->node);
     attributes_append_update(&xml, &sets, new_set, pairs, count);
     cau_text_printf(&xml, "</node></nodes>%s</configuration>", more);
-    return cib_modify(xpath, &xml, ret_why);
+    return cib_modify_or_refuse(xpath, &xml, ret_why);
 }
 
 /* ---- what became of it ---- */
@@ -151,6 +151,9 @@ static bool say_written(struct node_job *job, enum cib_answer answer, const char
 {
     if (answer == CIB_SILENT) {
         node_say_end(job, CAU_RC_UNKNOWN, 0, "%s", why == NULL ? CIB_SILENT_SAID : why);
+    } else if (answer == CIB_REFUSED) {
+        node_say_end(job, job->request->verb == WIRE_BAN ? CAU_RC_REFUSED : CAU_RC_FAILED, 0,
+                     "Pacemaker refused the change for %s: %s", job->request->node, why);
     } else if (answer == CIB_DONE && !cib_quorate()) {
         node_say_end(job, CAU_RC_UNKNOWN, 0, CIB_UNSURE_SAID);
     } else if (answer == CIB_DONE) {
@@ -205,9 +208,11 @@ static enum cib_answer suspend(const struct wire_request *request, bool again, c
         pairs[count++] = (struct wire_pair){STORE_SERVICES, request->text};
     }
     CAU_OWNED char *trial = trial_move_constraint(request);
-    CAU_OWNED char *more =
-        *trial != '\0' ? xasprintf("<constraints>%s</constraints>", trial) : NULL;
-    return write_node(request, &xpath, pairs, count, wire_text(more), ret_why);
+    CAU_TEXT(more);
+    cau_text_printf(&more, "<constraints>%s", trial);
+    ban_append_constraints(&more, request);
+    cau_text_say(&more, "</constraints>");
+    return write_node(request, &xpath, pairs, count, more.data, ret_why);
 }
 
 /* A transient "off", as `crm node online` leaves after a standby until reboot, overrides the
@@ -330,7 +335,7 @@ static void say_back(struct cau_text *xml, const struct wire_request *request, c
     cau_text_say(xml, "</rule></rsc_location>");
 }
 
-static void append_constraints(struct cau_text *xml, const struct wire_request *request, bool out)
+static void append_constraints(struct cau_text *xml, const struct wire_request *request)
 {
     const char *scores = wire_text(request->text);
     cau_text_say(xml, "<constraints>");
@@ -341,9 +346,6 @@ static void append_constraints(struct cau_text *xml, const struct wire_request *
             scores = rest;
         }
         say_back(xml, request, request->away[i], score);
-    }
-    for (uint32_t i = 0; out && i < request->hold_count; i++) {
-        hold_append_constraint(xml, request, &request->holds[i]);
     }
     cau_text_say(xml, "</constraints>");
 }
@@ -369,7 +371,7 @@ static enum cib_answer resume(const struct wire_request *request, bool out, char
                                       {STORE_BY, ""},
                                       {STORE_UNDRAINED, "false"}};
     size_t count = !out ? 1 : request->mode == WIRE_MAINTENANCE ? 4 : 3;
-    append_constraints(&xml, request, out);
+    append_constraints(&xml, request);
     return write_node(request, &xpath, pairs, count, xml.data, ret_why);
 }
 
@@ -454,85 +456,27 @@ static void remove_trial_move(const struct wire_request *request)
     cib_delete_all(xpath.data);
 }
 
-/* Deletes the released holds, and writes the markers of new ones. */
-static enum cib_answer prepare_holds(const struct wire_request *request, char **ret_why)
-{
-    CAU_TEXT(xpath);
-    say_place(&xpath, request);
-    if (request->hold_count > 0) { /* a repeated request must not delete what the first one wrote */
-        cau_text_say(&xpath, "[");
-        say_ours(&xpath, request);
-        cau_text_say(&xpath, "]");
-    }
-    if (hold_delete(xpath.data, request) == CIB_SILENT) {
-        return CIB_SILENT;
-    }
-    return hold_write_markers(xpath.data, request, ret_why);
-}
-
-/* Ends the job if a primary has left since the coordinator's snapshot [SPEC 9.24]. */
-static bool refuse_without_primary(struct node_job *job)
-{
-    if (hold_primaries_are_members(job->request)) {
-        return false;
-    }
-    node_say_end(job, CAU_RC_FAILED, 0,
-                 "the outdated replica on %s stays stopped, because its primary has just left",
-                 job->request->node);
-    return true;
-}
-
-/* Writes the request's holds and bans, and only then deletes the bans that it lifts. */
-static enum cib_answer change_bans(const struct cau_text *xpath, const struct wire_request *request,
-                                   char **ret_why)
-{
-    CAU_TEXT(xml);
-    STRV lifted = {0};
-    cau_text_say(&xml, "<configuration><constraints>");
-    for (uint32_t i = 0; i < request->hold_count; i++) {
-        hold_append_constraint(&xml, request, &request->holds[i]);
-    }
-    for (uint32_t i = 0; i < request->ban_count; i++) {
-        if (request->bans[i].lift) {
-            strv_add(&lifted, request->bans[i].id);
-        } else {
-            hold_append_ban(&xml, request, &request->bans[i], promoted_role());
-        }
-    }
-    cau_text_say(&xml, "</constraints></configuration>");
-    enum cib_answer answer = cib_modify(xpath, &xml, ret_why);
-    const struct wire_request lifts = {.releases = (const char *const *)lifted.list,
-                                       .release_count = lifted.count};
-    return answer == CIB_DONE ? hold_delete(xpath->data, &lifts) : answer;
-}
-
-void node_release(struct node_job *job)
+/* Writes the request's bans, and only then deletes those that it lifts or replaces. */
+void node_ban(struct node_job *job)
 {
     const struct wire_request *request = job->request;
     CAU_OWNED char *why = NULL;
     CAU_TEXT(xpath);
+    CAU_TEXT(xml);
     if (refused_at_once(job)) {
         return;
     }
     say_place(&xpath, request);
-    enum cib_answer answer = hold_delete(xpath.data, request);
-    if (answer != CIB_SILENT && request->ban_count + request->hold_count > 0) {
-        answer = hold_write_markers(xpath.data, request, &why);
-        if (answer == CIB_DONE && refuse_without_primary(job)) {
-            return;
-        }
-        answer = answer == CIB_DONE ? change_bans(&xpath, request, &why) : answer;
-        if (answer != CIB_DONE && answer != CIB_SILENT) {
-            say_refused(job, "the cluster refused to change the ban or hold of a copy on %s");
-            return;
-        }
+    cau_text_say(&xml, "<configuration><constraints>");
+    ban_append_constraints(&xml, request);
+    cau_text_say(&xml, "</constraints></configuration>");
+    /* Even an empty write tests the conditions, which a deletion does not. */
+    enum cib_answer answer = cib_modify_or_refuse(&xpath, &xml, &why);
+    if (answer == CIB_DONE) {
+        answer = ban_delete(xpath.data, request);
     }
-    if (answer == CIB_SILENT) {
-        node_say_end(job, CAU_RC_UNKNOWN, 0, "%s", why != NULL ? why : CIB_SILENT_SAID);
-    } else if (node_held(job) == CAU_RC_OK) { /* a deletion also succeeds without a match */
-        node_say_ok(job);
-    } else {
-        say_refused(job, "%s could not release a hold");
+    if (!say_written(job, answer, why)) {
+        say_refused(job, "the ban of a copy on %s was not changed");
     }
 }
 
@@ -560,13 +504,7 @@ void node_resume(struct node_job *job)
     bool by_score = request->failback == WIRE_FAILBACK_BY_SCORE;
     bool later = request->failback == WIRE_FAILBACK_LATER;
     bool draws = !later && request->away_count > 0;
-    enum cib_answer answer = prepare_holds(request, &why);
-    if (answer == CIB_DONE && refuse_without_primary(job)) {
-        return;
-    }
-    if (answer == CIB_DONE) {
-        answer = resume(request, !by_score, &why);
-    }
+    enum cib_answer answer = resume(request, !by_score, &why);
     if (answer == CIB_NO_PLACE && !later) {
         answer = resume(request, by_score, &why);
     }

@@ -1,7 +1,7 @@
 /* See waiting.h. */
 #include "real-backend/node/cluster/waiting.h"
 
-#include "real-backend/node/cluster/store.h"
+#include "real-backend/node/cluster/document.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -12,7 +12,7 @@
 
 static enum cib_answer add_entry(const struct node_job *job, const char *run)
 {
-    if (job->clusterless) {
+    if (job->kind == KIND_MACHINE) {
         CAU_OWNED char *file = xasprintf(NODE_STATE "/" FILE_PREFIX "%s", run);
         return node_write(file, "") == 0 ? CIB_DONE : CIB_SILENT;
     }
@@ -54,6 +54,31 @@ static enum cib_answer find_pairs(const char *run, bool remove)
     return answer == CIB_DONE && remove ? cib_delete_all(xpath) : answer;
 }
 
+/* Carries out all three requests on the list of a document. */
+static enum cau_result_code edit_list(struct document *document, const struct wire_request *request)
+{
+    const char *run = wire_text(request->run);
+    STRV runs = {0};
+    CAU_TEXT(kept);
+    bool found = false;
+    strv_split(&runs, document->store.waiting, " ");
+    for (uint32_t i = 0; i < runs.count; i++) {
+        bool matches = starts_with(runs.list[i], run);
+        found |= matches;
+        if (!matches || streq(request->name, WAITING_FIND)) {
+            cau_text_item(&kept, " ", "%s", runs.list[i]);
+        }
+    }
+    if (streq(request->name, WAITING_ADD)) {
+        cau_text_item(&kept, " ", "%s", run);
+        found = true;
+    }
+    char *list = cau_text_take(&kept);
+    cau_pool_add(&document->pool, list);
+    document->store.waiting = list;
+    return found ? CAU_RC_OK : CAU_RC_REFUSED;
+}
+
 bool node_waiting(struct node_job *job)
 {
     const char *name = wire_text(job->request->name), *run = wire_text(job->request->run);
@@ -65,15 +90,19 @@ bool node_waiting(struct node_job *job)
         node_say_end(job, CAU_RC_FAILED, 0, "%s: run must be a RunId", name);
         return true;
     }
-    enum cib_answer answer = add                ? add_entry(job, run)
-                             : job->clusterless ? find_files(run, remove)
-                                                : find_pairs(run, remove);
+    if (job->kind == KIND_PATRONI) {
+        document_change_and_end(job, edit_list);
+        return true;
+    }
+    enum cib_answer answer = add                         ? add_entry(job, run)
+                             : job->kind == KIND_MACHINE ? find_files(run, remove)
+                                                         : find_pairs(run, remove);
     if (answer == CIB_DONE || answer == CIB_NO_PLACE) {
         node_say_end(job, answer == CIB_DONE ? CAU_RC_OK : CAU_RC_REFUSED, 0, "%s", "");
     } else {
         node_say_end(job, CAU_RC_UNKNOWN, 0, "the list of waiting runs cannot be used: %s",
-                     job->clusterless ? NODE_STATE " is not writable"
-                                      : "Pacemaker does not answer, or has no quorum");
+                     job->kind == KIND_MACHINE ? NODE_STATE " is not writable"
+                                               : "Pacemaker does not answer, or has no quorum");
     }
     return true;
 }

@@ -1,6 +1,6 @@
 /* The runs that wait for their first window. They hold no lock, so each has an entry: an nvpair in
- * the property set of the requests or, without Pacemaker, a file. A run whose entry is gone has
- * been canceled.
+ * the property set of the requests, a word in etcd's document, or a single machine's file. A run
+ * whose entry is gone has been canceled.
  *
  * These are names of the verb ASK. `run` is a RunId; in FIND and REMOVE, "" means any run. Both
  * answer REFUSED if there is no such entry. */

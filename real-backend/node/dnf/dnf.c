@@ -1,4 +1,5 @@
 /* The plug-in dnf: the commands of dnf 4, and what they print. The rest is in rpm/. */
+#include "core/driver/advisories.h"
 #include "real-backend/node/dnf/advisories.h"
 #include "real-backend/node/packages/restart.h"
 
@@ -237,13 +238,13 @@ static bool unfiltered_versions(struct rpm_task *task, const struct strv *names,
 }
 
 /* NAME-VERSION-RELEASE.ARCH, which is taken apart. */
-static void add_package(struct rpm_list *to, char *word)
+static void add_package(struct rpm_list *to, char *word, const char *advisory)
 {
     char *arch = strrchr(word, '.'), *release = strrchr(word, '-');
     char *version = release == NULL ? NULL : memrchr(word, '-', (size_t)(release - word));
     if (arch != NULL && version != NULL) {
         *arch = *version = '\0';
-        rpm_add(to, word, arch + 1, version + 1);
+        rpm_add(to, word, arch + 1, version + 1)->advisory = xstrdup(advisory);
     }
 }
 
@@ -263,10 +264,44 @@ static bool fixes(struct rpm_task *task, struct rpm_list *ret)
         bool security = strstr(kind, "/Sec.") != NULL;
         kind[strcspn(kind, "/")] = '\0';
         if (rpm_selects(task, row.list[0], security, kind)) {
-            add_package(ret, row.list[2]);
+            add_package(ret, row.list[2], row.list[0]);
         }
     }
     return succeeded(task, "dnf updateinfo");
+}
+
+/* The same lines. --all puts "i" before installed ones, and --with-cve a CVE in place of the id. */
+static bool list_advisories(struct rpm_task *task, const char *only, bool cves,
+                            struct rpm_list *ret)
+{
+    STRV more = {0};
+    const char *line;
+    size_t size;
+    strv_split(&more, only != NULL ? "--all" : "", " ");
+    strv_split(&more, cves ? "--with-cve" : "", " ");
+    call(task, "-C -q updateinfo list", &more);
+    for (const char *text = task->output.data; next_line(&text, &line, &size);) {
+        STRV row = {0};
+        strv_split_n(&row, line, size, " ");
+        if (row.count != 3 && (row.count != 4 || !streq(row.list[0], "i"))) {
+            continue;
+        }
+        char **words = row.list + row.count - 3;
+        if (only != NULL ? strcasecmp(words[0], only) == 0
+                         : cves || strstr(words[1], "/Sec.") != NULL) {
+            add_package(ret, words[2], words[0]);
+        }
+    }
+    return succeeded(task, "dnf updateinfo");
+}
+
+static bool advisories(struct rpm_task *task, const char *only, struct rpm_list *ret)
+{
+    if (only != NULL) {
+        return list_advisories(task, only, cau_cve_length(only) > 0, ret);
+    }
+    return list_advisories(task, NULL, false, ret) &&
+           (task->output.size == 0 || list_advisories(task, NULL, true, ret));
 }
 
 /* The second command may not download, so it fails unless the installation will find every file. */
@@ -400,6 +435,7 @@ const struct rpm_manager dnf_manager = {
     .versions = versions,
     .unfiltered_versions = unfiltered_versions,
     .fixes = fixes,
+    .advisories = advisories,
     .restart_fixes = dnf_restart_fixes,
     .stage = stage,
     .install = install,

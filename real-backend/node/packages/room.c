@@ -4,6 +4,7 @@
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/undo_record.h"
 
+#include <ctype.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <linux/btrfs.h>
@@ -124,7 +125,8 @@ static bool is_file_of(const char *name, const char *release)
 {
     CAU_OWNED char *part = xasprintf("-%s", release);
     const char *found = strstr(name, part);
-    return found != NULL && strchr(".k", found[strlen(part)]) != NULL;
+    const char *rest = found != NULL ? found + strlen(part) : "-";
+    return *rest == '\0' || *rest == 'k' || (*rest == '.' && !isdigit((unsigned char)rest[1]));
 }
 
 uint64_t room_boot_bytes(const struct strv *releases)
@@ -152,7 +154,9 @@ void room_need_boot(struct room *room, uint64_t kernels, uint64_t initrds, uint6
     read_boot(&boot);
     uint64_t bytes = kernels * (boot.kernel + boot.map + boot.config) + initrds * boot.initrd;
     bytes += bytes / 10;
-    room_need(room, "/boot", bytes > freed ? bytes - freed : 0, BOOT_SPARE);
+    uint64_t surplus = freed > bytes ? freed - bytes : 0;
+    room_need(room, "/boot", bytes > freed ? bytes - freed : 0,
+              surplus < BOOT_SPARE ? BOOT_SPARE - surplus : 0);
     room_need(room, "/var/tmp", initrds > 0 ? BUILT * boot.initrd : 0, 0);
 }
 
@@ -185,16 +189,41 @@ static bool reclaim(const struct room *room, const struct place *place, uint64_t
     return true;
 }
 
+static uint64_t sum_needed(const struct place *place)
+{
+    return place->grown + place->largest + place->spare;
+}
+
+static uint64_t read_available(const struct place *place)
+{
+    struct statvfs about;
+    return statvfs(place->path, &about) == 0 ? (uint64_t)about.f_bavail * about.f_frsize
+                                             : UINT64_MAX;
+}
+
+bool room_is_short(const struct room *room, const char *path)
+{
+    struct stat about;
+    const struct place *place =
+        stat(path, &about) == 0 ? find_place(room, path, about.st_dev) : NULL;
+    return place != NULL && read_available(place) < sum_needed(place);
+}
+
+bool room_fits_kernel(void)
+{
+    struct room room = {0};
+    room_need_boot(&room, 1, 1, 0);
+    bool fits = !room_is_short(&room, "/boot");
+    free(room_end(&room));
+    return fits;
+}
+
 char *room_end(struct room *room)
 {
     CAU_TEXT(lacking);
     for (uint32_t i = 0; i < room->count; i++) {
         const struct place *place = &room->list[i];
-        struct statvfs about;
-        uint64_t needed = place->grown + place->largest + place->spare;
-        uint64_t there = statvfs(place->path, &about) == 0
-                             ? (uint64_t)about.f_bavail * about.f_frsize
-                             : UINT64_MAX;
+        uint64_t needed = sum_needed(place), there = read_available(place);
         if (needed > 0 && there < needed && !reclaim(room, place, needed - there)) {
             cau_text_item(&lacking, "; ", "%s has %" PRIu64 " MiB free, the updates need %" PRIu64,
                           place->path, there >> 20, (needed + MIB - 1) / MIB);

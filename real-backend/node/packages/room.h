@@ -43,6 +43,12 @@ uint64_t room_boot_bytes(const struct strv *releases);
 /* Returns whether the path is on a btrfs with snapshots, where a deleted file frees no space. */
 bool room_has_snapshots(const char *path);
 
+/* Returns whether the file system of a directory has less space than is needed there. */
+bool room_is_short(const struct room *room, const char *path);
+
+/* Returns whether /boot has space for another kernel and its initrd, with none removed. */
+bool room_fits_kernel(void);
+
 /* Frees it. NULL, or a sentence with each file system that is too full. */
 char *room_end(struct room *room);
 

@@ -3,6 +3,7 @@
 #include "real-backend/node/packages/undo.h"
 
 #include "real-backend/node/base/kernel.h"
+#include "real-backend/node/packages/agent_copies.h"
 
 #include <errno.h>
 #include <unistd.h>
@@ -631,9 +632,25 @@ static const char *oldest_run(const struct undo_plan *plan)
 static void report_edits(const struct rollback *rollback)
 {
     CAU_OWNED char *phase = own_phase(rollback);
-    if (rollback->plan.runs.count > 0 && undo_phase_began(rollback->plan.run, phase) != 0) {
-        edits_report(oldest_run(&rollback->plan), rollback->undo->manager->configuration_files);
+    const struct undo_plan *plan = &rollback->plan;
+    if (plan->runs.count == 0 || undo_phase_began(plan->run, phase) == 0) {
+        return;
     }
+    edits_report(oldest_run(plan), rollback->undo->manager->configuration_files);
+    agent_copies_report(plan->run, rollback->undo->request->run);
+}
+
+/* Restores the changed agents of those `packages` that are back at their old version. */
+static char *restore_agents(const struct rollback *rollback, const struct undo_list *packages)
+{
+    char *why = NULL;
+    for (uint32_t i = 0; !rollback->query_failed && i < packages->count; i++) {
+        const struct undo_package *old = &packages->items[i];
+        if (undo_find(&rollback->installed, old->name, old->version) != NULL) {
+            pkg_keep_first(&why, agent_copies_restore(old));
+        }
+    }
+    return why;
 }
 
 static char *apply_plan(struct rollback *rollback, bool *ret_restart)
@@ -648,6 +665,10 @@ static char *apply_plan(struct rollback *rollback, bool *ret_restart)
     if (why != NULL || rollback->ids.count == 0) {
         return why;
     }
+    why = agent_copies_keep(rollback->plan.run, undo->request->run, undo->manager->extension);
+    if (why != NULL) {
+        return why;
+    }
     pkg_be_patient();
     CAU_OWNED char *phase = own_phase(rollback);
     undo_begin_phase(rollback->plan.run, UNDO_RESTORING);
@@ -658,7 +679,10 @@ static char *apply_plan(struct rollback *rollback, bool *ret_restart)
     }
     edits_begin(oldest_run(&rollback->plan), undo->manager->configuration_files);
     why = undo->manager->apply(undo->context, &rollback->plan, ret_restart);
+    UNDO_LIST attempted = rollback->plan.restore;
+    rollback->plan.restore = (struct undo_list){0};
     pkg_keep_first(&why, find_difference(rollback));
+    pkg_keep_first(&why, restore_agents(rollback, &attempted));
     pkg_keep_first(&why,
                    check_subset(&rollback->ids, &(struct strv){0}, "the package manager did not"));
     if (why == NULL) {

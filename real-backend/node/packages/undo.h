@@ -71,8 +71,9 @@ struct undo_staged {
 };
 void undo_staged_clear(struct undo_staged *staged);
 
-/* Records it and keeps the old files, or sends the note "no-undo". */
-void undo_prepare(const struct undo *undo, const struct undo_staged *staged);
+/* Records it and keeps the old files, or sends the note "no-undo". Returns a message only if the
+ * request demands those files; the staging must then fail. */
+char *undo_prepare(const struct undo *undo, const struct undo_staged *staged);
 
 /* Call after a query has failed. Pauses and returns true if it should be repeated. Staging succeeds
  * without these queries, so the coordinator does not retry them. */
@@ -93,6 +94,11 @@ char *undo_check_vendor(const char *plugin, const struct plugin_request *request
 
 /* Should this scan set wire_update.undo_obstacle? In a run, staging finds out for certain. */
 bool undo_is_predicted(const struct plugin_request *request);
+
+/* Why staging would keep no old files. `files` are their bytes, or 0 if those are unknown, and
+ * `installation` is as in struct undo_staged. `download` is yet to be written. Also sends the note
+ * "no-undo". */
+char *undo_predict_space(uint64_t files, uint64_t installation, uint64_t download);
 
 #define UNDO_UNKNOWN_DONORS "apt-cache could not show what the updates replace"
 #define UNDO_RELEASE        "a release upgrade has no way back"

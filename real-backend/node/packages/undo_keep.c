@@ -9,8 +9,9 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#define STORE_MAX ((uint64_t)4 << 30)   /* bytes of all kept files */
-#define MARGIN    ((uint64_t)512 << 20) /* for the node's services, and for building an initrd */
+#define NOT_OBTAINED "these old packages could not be obtained: "
+#define STORE_MAX    ((uint64_t)4 << 30)   /* bytes of all kept files */
+#define MARGIN       ((uint64_t)512 << 20) /* for the node's services, and for building an initrd */
 
 #define QUERY_ATTEMPTS 3
 #define QUERY_PAUSE_MS 200
@@ -114,14 +115,28 @@ static void extend_record(struct undo_record *record, const struct undo_staged *
     }
 }
 
-static char *check_space(const struct undo_record *record, uint64_t files, uint64_t installation)
+static char *check_space(const char *directory, uint64_t files, uint64_t installation)
 {
     if (undo_store_size() + files > STORE_MAX) {
         return xstrdup("the old packages would take more than 4 GiB in " UNDO_ROOT);
     }
-    return undo_has_space(record->directory, files + installation)
+    return undo_has_space(directory, files + installation)
                ? NULL
                : xstrdup("there is too little space for the old packages in " UNDO_ROOT);
+}
+
+char *undo_predict_space(uint64_t files, uint64_t installation, uint64_t download)
+{
+    CAU_OWNED char *directory = node_path(UNDO_ROOT);
+    /* Before the first run, the store does not exist. */
+    for (char *slash; access(directory, F_OK) != 0 && (slash = strrchr(directory, '/')) != NULL;) {
+        slash[slash == directory] = '\0';
+    }
+    char *why = check_space(directory, files > 0 ? files : installation, installation + download);
+    if (why != NULL) {
+        plugin_say_note("no-undo", "a run could not be undone on this node: %s", why);
+    }
+    return why;
 }
 
 static char *record_digests(struct undo_record *record)
@@ -140,8 +155,7 @@ static char *record_digests(struct undo_record *record)
         }
     }
     CAU_OWNED char *names = pkg_name_some(&missing);
-    return missing.count == 0 ? NULL
-                              : xasprintf("these old packages could not be obtained: %s", names);
+    return missing.count == 0 ? NULL : xasprintf(NOT_OBTAINED "%s", names);
 }
 
 static char *keep_files(const struct undo *undo, struct undo_record *record, uint64_t installation)
@@ -160,13 +174,13 @@ static char *keep_files(const struct undo *undo, struct undo_record *record, uin
     if (wanted.count == 0) {
         return NULL;
     }
-    char *why = check_space(record, size > 0 ? size : installation, installation);
+    char *why = check_space(record->directory, size > 0 ? size : installation, installation);
     if (why != NULL) {
         return why;
     }
     plugin_say_progress("keeping the old packages");
     undo->manager->fetch(undo->context, record, &wanted);
-    why = check_space(record, 0, installation);
+    why = check_space(record->directory, 0, installation);
     if (why != NULL) {
         undo_delete_files(undo->request->run);
         return why;
@@ -255,6 +269,12 @@ static char *prepare(const struct undo *undo, const struct undo_staged *staged,
     }
     why = keep_files(undo, record, staged->size);
     pkg_keep_first(&why, save_record(record));
+    return why;
+}
+
+static char *check_vendors(const struct undo *undo, const struct undo_record *record)
+{
+    char *why = NULL;
     for (uint32_t i = 0; why == NULL && i < record->before.count; i++) {
         const struct undo_package *old = &record->before.items[i];
         const struct undo_package *new = undo_find(&record->after, old->name, NULL);
@@ -266,13 +286,13 @@ static char *prepare(const struct undo *undo, const struct undo_staged *staged,
     return why;
 }
 
-void undo_prepare(const struct undo *undo, const struct undo_staged *staged)
+char *undo_prepare(const struct undo *undo, const struct undo_staged *staged)
 {
     const struct plugin_request *request = undo->request;
     UNDO_RECORD record;
     int rc = undo_record_load(&record, request->run);
     if (rc == -EINVAL) {
-        return;
+        return NULL;
     }
     CAU_OWNED char *why = undo_store_check(request->run);
     if (why == NULL && !request->packages.keep_earlier) {
@@ -283,9 +303,18 @@ void undo_prepare(const struct undo *undo, const struct undo_staged *staged)
         why = lost ? xstrdup("the record of its earlier installations is lost")
                    : prepare(undo, staged, &record);
     }
-    if (why != NULL && request->packages.keep_old) {
+    if (!request->packages.keep_old) {
+        return NULL;
+    }
+    if (why != NULL && request->packages.must_keep_old &&
+        !(request->packages.may_lack_old && starts_with(why, NOT_OBTAINED))) {
+        plugin_say_note(WIRE_NOTE_NOT_KEPT, "%s", why);
+        return xasprintf("the planned rollback would not be possible: %s", why);
+    }
+    if (why != NULL || (why = check_vendors(undo, &record)) != NULL) {
         plugin_say_note("no-undo", "this run cannot be undone on this node: %s", why);
     }
+    return NULL;
 }
 
 /* Has the run installed no other version in its place? */

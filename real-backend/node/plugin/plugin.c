@@ -342,6 +342,7 @@ static int answer(const struct plugin_builtin *plugin)
         size--;
     }
     if (size <= 0) {
+        /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): it loses track of getline's buffer */
         plugin_say_failed(EINVAL, "no request came on standard input");
     } else if (!plugin_read_request(line, (size_t)size, &request, &pool, &why)) {
         plugin_say_failed(EINVAL, "the request cannot be understood: %s", why);

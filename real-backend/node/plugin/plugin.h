@@ -11,6 +11,7 @@
 #ifndef NODE_PLUGIN_H
 #define NODE_PLUGIN_H
 
+#include "core/driver/restart_update.h"
 #include "core/util/strv.h"
 #include "real-backend/protocol/wire.h"
 
@@ -26,8 +27,7 @@
 /* ... of an installation, whose package under way is better finished than torn */
 #define PLUGIN_INSTALL_GRACE_MS 600000
 
-#define PKG_RESTART_ID   "pending-restart" /* see packages/restart.h */
-#define PLUGIN_UNDO      "Undo"            /* the argument that names a run to roll back */
+#define PLUGIN_UNDO      "Undo"      /* the argument that names a run to roll back */
 #define PLUGIN_NO_RECORD "no-record" /* a note: the node knows of no installation in that run */
 
 /* Notes whose text is "MESSAGE: PATH", with the sibling of a configuration file. */

@@ -1,4 +1,5 @@
 /* The lines of the plug-in protocol, as tables: see plugin.h. */
+#include "core/driver/advisories.h"
 #include "core/driver/rows.h"
 #include "core/util/json_write.h"
 #include "real-backend/node/plugin/plugin.h"
@@ -249,6 +250,7 @@ static bool check_update(struct cau_json *json, const struct wire_update *update
            plain(json, "update.version", update->version) &&
            plain(json, "update.previous", update->previous) &&
            plain(json, "update.title", update->title) &&
+           fits(json, "update.advisories", update->advisories, CAU_ADVISORIES_MAX) &&
            fits(json, "update.description", update->description, PLUGIN_TEXT_MAX);
 }
 

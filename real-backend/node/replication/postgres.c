@@ -59,46 +59,48 @@ static char *find_host(const struct db_instance *instance)
 
 /* As the database's user, like the agents. An empty HOME makes psql look that user's up. The output
  * is malloc'd; NULL with a PROBLEM in `reterr_why`. */
-static char *run_query(const struct db_instance *instance, gid_t group, const char *query,
+static char *run_query(const struct postgres_server *server, gid_t group, const char *query,
                        char **reterr_why)
 {
     CAU_OWNED char *gid = xasprintf("%u", (unsigned)group);
-    CAU_OWNED char *password = xasprintf("PGPASSWORD=%s", instance->values[PASSWORD]);
-    CAU_OWNED char *libs = xasprintf("LD_LIBRARY_PATH=%s", instance->values[LIBS]);
-    CAU_OWNED char *host = find_host(instance);
-    CAU_OWNED char *psql = xasprintf("%s%s", instance->values[PROGRAM],
-                                     instance->driver == &paf_driver ? "/psql" : "");
-    const char *const env[] = {"PGCONNECT_TIMEOUT=5", "PGAPPNAME=caucus", password, NULL};
+    CAU_OWNED char *libs = xasprintf("LD_LIBRARY_PATH=%s", server->libraries);
+    STRV env = {0};
+    strv_split(&env, "PGCONNECT_TIMEOUT=5 PGAPPNAME=caucus", " ");
+    strv_addf(&env, "PGPASSWORD=%s", server->password);
+    strv_add_all(&env, server->environment);
     const char *const argv[] = {"setpriv",
                                 "--reuid",
-                                instance->values[USER],
+                                server->user,
                                 "--regid",
                                 gid,
                                 "--init-groups",
                                 "env",
                                 "HOME=",
                                 libs,
-                                psql,
+                                server->psql,
                                 "-qXAtw",
                                 "-F\t",
                                 "--set=ON_ERROR_STOP=1",
                                 "--host",
-                                host,
+                                server->host,
                                 "--port",
-                                instance->values[PORT],
+                                server->port,
                                 "--username",
-                                instance->values[USER],
+                                server->login,
                                 "--dbname",
-                                instance->values[DATABASE],
+                                server->database,
                                 NULL};
-    NODE_TOOL tool = {.argv = argv, .env = env, .input = query, .limit_ms = DB_QUERY_MS};
+    NODE_TOOL tool = {.argv = argv,
+                      .env = (const char *const *)env.list,
+                      .input = query,
+                      .limit_ms = DB_QUERY_MS};
     int rc = node_tool_run(&tool);
     if (rc == 0 && tool.status == 0) {
         return node_tool_take(&tool);
     }
     const char *error = rc != 0 ? strerror(-rc) : tool.timed_out ? "no answer" : tool.errors;
     const char *own = strstr(error, "psql: "); /* it may warn of its directory first */
-    *reterr_why = db_problem(own != NULL ? own : error, instance->values[PASSWORD], NULL);
+    *reterr_why = db_problem(own != NULL ? own : error, server->password, NULL);
     return NULL;
 }
 
@@ -142,15 +144,14 @@ static bool append_standby(struct cau_text *report, const char *service, char *r
 
 /* Appends the lines for a query's output. The first output sets `*target`. True: it is worth asking
  * again in a moment. */
-static bool append_standbys(struct cau_text *report, const struct db_instance *instance,
+static bool append_standbys(struct cau_text *report, const struct postgres_server *server,
                             char *output, uint64_t *target)
 {
-    const char *service = instance->service, *names = strsep(&output, "\n");
+    const char *service = server->service, *names = strsep(&output, "\n");
     const char *position = wire_text(strsep(&output, "\n"));
     bool primary = *position != '\0' && strchr(position, '\t') == NULL, again = false;
-    /* With rep_mode=sync, the agent empties the setting when the standby stops. */
     db_append_line(report, service, PROBE_SYNCHRONOUS,
-                   streq(instance->values[MODE], "sync") ? "" : names);
+                   server->adapts_synchronous_names ? "" : names);
     db_append_line(report, service, PROBE_ANY,
                    primary ? DB_NOT_CONNECTED
                            : PROBE_UNKNOWN "the promoted instance is in recovery");
@@ -161,16 +162,16 @@ static bool append_standbys(struct cau_text *report, const struct db_instance *i
     return again;
 }
 
-static bool report_postgres(const struct db_instance *instance, struct cau_text *report)
+bool postgres_report(const struct postgres_server *server, struct cau_text *report)
 {
-    const char *data = postgres_data_directory(instance);
+    const char *data = server->data;
     CAU_OWNED char *version = node_read("%s/PG_VERSION", data), *path = node_path("%s", data);
     struct stat about;
-    if (streq(instance->values[MODE], "none") || version == NULL || stat(path, &about) < 0) {
-        return false; /* it does not replicate, or belongs to other nodes */
+    if (version == NULL || stat(path, &about) < 0) {
+        return false; /* it belongs to other nodes */
     }
     if (!node_has("%s/postmaster.pid", data)) {
-        db_append_line(report, instance->service, PROBE_ANY,
+        db_append_line(report, server->service, PROBE_ANY,
                        PROBE_UNKNOWN "the primary is not running");
         return false;
     }
@@ -179,16 +180,37 @@ static bool report_postgres(const struct db_instance *instance, struct cau_text 
     bool again = true;
     CAU_TEXT(lines);
     for (unsigned attempt = 0; again && db_await_attempt(attempt); attempt++) {
-        CAU_OWNED char *why = NULL, *output = run_query(instance, about.st_gid, query, &why);
+        CAU_OWNED char *why = NULL, *output = run_query(server, about.st_gid, query, &why);
         if (output == NULL) {
-            db_append_line(report, instance->service, PROBE_ANY, why);
+            db_append_line(report, server->service, PROBE_ANY, why);
             return false;
         }
         cau_text_clear(&lines);
-        again = append_standbys(&lines, instance, output, &target);
+        again = append_standbys(&lines, server, output, &target);
     }
     cau_text_add(report, lines.data, lines.size);
     return true;
+}
+
+static bool report_postgres(const struct db_instance *instance, struct cau_text *report)
+{
+    char *const *values = instance->values;
+    CAU_OWNED char *host = find_host(instance);
+    CAU_OWNED char *psql =
+        xasprintf("%s%s", values[PROGRAM], instance->driver == &paf_driver ? "/psql" : "");
+    /* With rep_mode=sync, the agent empties the setting when the standby stops. */
+    const struct postgres_server server = {.service = instance->service,
+                                           .data = postgres_data_directory(instance),
+                                           .user = values[USER],
+                                           .psql = psql,
+                                           .libraries = values[LIBS],
+                                           .host = host,
+                                           .port = values[PORT],
+                                           .login = values[USER],
+                                           .password = values[PASSWORD],
+                                           .database = values[DATABASE],
+                                           .adapts_synchronous_names = streq(values[MODE], "sync")};
+    return !streq(values[MODE], "none") && postgres_report(&server, report);
 }
 
 /* Names and defaults as in PAF 2.3 and resource-agents 4. */

@@ -1,4 +1,4 @@
-/* What senders.c needs of the drivers for PostgreSQL. */
+/* What others need of the drivers for PostgreSQL. */
 #ifndef NODE_REPLICATION_POSTGRES_H
 #define NODE_REPLICATION_POSTGRES_H
 
@@ -6,5 +6,20 @@
 
 /* Returns the data directory of a loaded instance. */
 const char *postgres_data_directory(const struct db_instance *instance);
+
+/* How to query a server. No text is NULL. */
+struct postgres_server {
+    const char *service; /* for the report */
+    const char *data;    /* its data directory */
+    const char *user;    /* of the system, as whom psql runs */
+    const char *psql, *libraries;
+    const char *host; /* "": psql's default */
+    const char *port, *login, *password, *database;
+    const struct strv *environment; /* further variables; or NULL */
+    bool adapts_synchronous_names;  /* its manager takes a standby that stops out of that setting */
+};
+
+/* As db_driver.report. */
+bool postgres_report(const struct postgres_server *server, struct cau_text *report);
 
 #endif

@@ -9,6 +9,7 @@
 #include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/replication/client.h"
+#include "real-backend/node/replication/patroni.h"
 #include "real-backend/node/replication/user_probe.h"
 
 #include <fcntl.h>
@@ -36,7 +37,7 @@ struct service_probe {
 
 /* ---- the worker ---- */
 
-static void run_worker(void)
+static void run_worker(bool of_patroni)
 {
     struct db_instances instances = {0};
     uint64_t serial = 0;
@@ -51,7 +52,11 @@ static void run_worker(void)
         CAU_TEXT(report);
         CAU_TEXT(packet);
         cau_msec begun = clock_monotonic_ms();
-        db_instances_report(&instances, &report);
+        if (of_patroni) {
+            patroni_report_replication(&report);
+        } else {
+            db_instances_report(&instances, &report);
+        }
         /* A slow client is idle for two thirds of the time at least, also on a busy node. */
         int pause_ms = instances.slow
                            ? (int)cau_msec_max(SLOW_PERIOD_MS, 2 * (clock_monotonic_ms() - begun))
@@ -134,7 +139,7 @@ static void start_worker(struct replication_probe *probe)
         dup2(ends[1], WORKER_FD);
         close_range(WORKER_FD + 1, ~0u, 0);
         fcntl(WORKER_FD, F_SETFD, FD_CLOEXEC);
-        run_worker();
+        run_worker(probe->of_patroni);
         _exit(0);
     }
     close(ends[1]);

@@ -47,6 +47,7 @@ struct replication_probe {
     cau_msec deadline;  /* for the next report */
     cau_msec start_at;  /* without a worker: when to look for a database again */
 
+    bool of_patroni;     /* and not of the resources in a CIB */
     bool waits_for_slow; /* no later look follows, so a request waits for a slow driver too */
 
     struct service_probe *users; /* the files in REPLICA_PROBES */

@@ -46,6 +46,23 @@ char *db_process_find(struct db_process *ret, const char *name, const char *argu
     return ret->pid != NULL ? NULL : xstrdup(PROBE_UNABLE "its server was not found");
 }
 
+bool db_process_exists(const char *name)
+{
+    CAU_OWNED char *directory = node_path("/proc"), *wanted = xasprintf("Name:\t%s\n", name);
+    STRV pids = {0};
+    node_list_dir(directory, &pids);
+    for (uint32_t i = 0; i < pids.count; i++) {
+        const char *pid = pids.list[i];
+        CAU_OWNED char *status =
+            isdigit((unsigned char)*pid) ? node_read("/proc/%s/status", pid) : NULL;
+        CAU_OWNED char *only_id = xasprintf("\nNSpid:\t%s\n", pid);
+        if (status != NULL && starts_with(status, wanted) && strstr(status, only_id) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 const char *db_process_variable(const struct db_process *process, const char *name)
 {
     for (uint32_t i = 0; i < process->environment.count; i++) {

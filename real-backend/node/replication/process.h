@@ -14,6 +14,9 @@ struct db_process {
  * malloc'd PROBLEM (probe.h). */
 char *db_process_find(struct db_process *ret, const char *name, const char *argument);
 
+/* Does a process of this name run on the node itself, and not in one of its containers? */
+bool db_process_exists(const char *name);
+
 /* Returns a variable of its environment, or NULL. */
 const char *db_process_variable(const struct db_process *process, const char *name);
 

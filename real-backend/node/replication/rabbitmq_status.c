@@ -1,8 +1,8 @@
 /* See rabbitmq_status.h. */
 #include "real-backend/node/replication/rabbitmq_status.h"
 
-#include "core/util/json_cursor.h"
 #include "core/util/strv.h"
+#include "real-backend/node/base/json.h"
 
 #include <string.h>
 
@@ -12,27 +12,12 @@ static bool is_string(struct cau_json *json, const char *expected)
     return cau_json_string(json, &text) && streq(text, expected);
 }
 
-/* Returns a cursor at the value of an object's member. Without that member, nothing can be read. */
-static struct cau_json find_member(struct cau_json json, const char *name)
-{
-    for (bool more = cau_json_take(&json, '{'); more;
-         more = cau_json_skip(&json) && cau_json_take(&json, ',')) {
-        bool found = is_string(&json, name);
-        if (cau_json_expect(&json, ':') && found) {
-            return json;
-        }
-    }
-    json.at = json.end;
-    return json;
-}
-
 /* Counts the elements of an array; if `matches` is not NULL, only those that it accepts. */
 static unsigned count_elements(struct cau_json json, bool (*matches)(struct cau_json element))
 {
     unsigned count = 0;
-    for (bool more = cau_json_take(&json, '[') && !cau_json_sees(&json, ']'); more;
-         more = cau_json_skip(&json) && cau_json_take(&json, ',')) {
-        count += matches == NULL || matches(json);
+    NODE_JSON_EACH (element, json) {
+        count += matches == NULL || matches(element);
     }
     return count;
 }
@@ -40,7 +25,7 @@ static unsigned count_elements(struct cau_json json, bool (*matches)(struct cau_
 /* A flag whose state is just changing counts as enabled. */
 static bool enables_khepri(struct cau_json flag)
 {
-    struct cau_json name = find_member(flag, "name"), state = find_member(flag, "state");
+    struct cau_json name = node_json_get(flag, "name"), state = node_json_get(flag, "state");
     struct cau_json same_state = state;
     return is_string(&name, "khepri_db") && !is_string(&state, "disabled") &&
            !is_string(&same_state, "unavailable");
@@ -52,12 +37,12 @@ bool rabbitmq_parse_status(const char *output, struct rabbitmq_status *ret)
     const char *start = line != NULL ? line : output;
     struct cau_json json;
     cau_json_init(&json, start, strlen(start));
-    struct cau_json partitions = find_member(json, "partitions");
-    struct cau_json flags = find_member(json, "feature_flags");
+    struct cau_json partitions = node_json_get(json, "partitions");
+    struct cau_json flags = node_json_get(json, "feature_flags");
     *ret = (struct rabbitmq_status){
-        .members = count_elements(find_member(json, "disk_nodes"), NULL) +
-                   count_elements(find_member(json, "ram_nodes"), NULL),
-        .running = count_elements(find_member(json, "running_nodes"), NULL),
+        .members = count_elements(node_json_get(json, "disk_nodes"), NULL) +
+                   count_elements(node_json_get(json, "ram_nodes"), NULL),
+        .running = count_elements(node_json_get(json, "running_nodes"), NULL),
         .partitioned = cau_json_take(&partitions, '{') && !cau_json_sees(&partitions, '}'),
         .uses_khepri = count_elements(flags, enables_khepri) > 0};
     return cau_json_skip(&json) && ret->members > 0 && ret->running > 0 &&

@@ -6,6 +6,7 @@
  * version once more so that all its scripts run. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "real-backend/node/packages/agent_copies.h"
 #include "real-backend/node/packages/room.h"
 
 #include <errno.h>
@@ -321,18 +322,20 @@ static void install_batch(struct work *work, const struct rpm_batch *batch)
 {
     struct rpm_task *task = work->task;
     const struct rpm_list *packages = &batch->packages;
+    const char *run = task->request->run;
     RPM_LIST open = {0}, dependencies = {0};
     RPM_PLAN plan = {0};
     if (!is_exact(work, batch, &plan) || (!batch->again && !find_advised(work, packages)) ||
-        pkg_asked_to_end() || !rpm_note_begun(task, packages, packages) ||
+        !rpm_check(task, agent_copies_keep(run, run, "rpm")) || pkg_asked_to_end() ||
+        !rpm_note_begun(task, packages, packages) ||
         (batch->again && !remove_leftovers(task, packages))) {
         return;
     }
     find_dependencies(&dependencies, &task->state, &plan);
     CAU_OWNED char *unsatisfied = rpm_dependencies();
     size_t told = strlen(wire_text(work->said));
-    undo_begin_phase(task->request->run, UNDO_INSTALLING);
-    edits_begin(task->request->run, rpm_list_configuration);
+    undo_begin_phase(run, UNDO_INSTALLING);
+    edits_begin(run, rpm_list_configuration);
     bool good = task->manager->install(task, batch);
     rpm_note_broken(unsatisfied);
     cau_replace(&work->said,
@@ -390,11 +393,8 @@ void rpm_stage(struct rpm_task *task)
         struct rpm_batch *batch = &work.batches[i];
         RPM_PLAN plan = {0};
         if (batch->packages.count > 0 && is_exact(&work, batch, &plan) &&
-            task->manager->stage(task, batch)) {
+            task->manager->stage(task, batch) && (i != UPDATES || rpm_undo_prepare(task, &plan))) {
             rpm_list_done(&batch->packages);
-            if (i == UPDATES) {
-                rpm_undo_prepare(task, &plan);
-            }
         }
     }
     if (task->why != NULL && room_is_usr_read_only()) { /* rpm takes that for a lack of space */

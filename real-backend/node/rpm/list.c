@@ -1,6 +1,8 @@
 /* Lists of rpm packages, their names and the order of their versions: see rpm.h. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "core/driver/advisories.h"
+
 #include <ctype.h>
 
 #define DIGITS  "0123456789"
@@ -95,9 +97,17 @@ void rpm_list_done(struct rpm_list *packages)
         free(packages->list[i].version);
         free(packages->list[i].key);
         free(packages->list[i].id);
+        free(packages->list[i].advisory);
     }
     free(packages->list);
     *packages = (struct rpm_list){0};
+}
+
+static bool is_new_fix(const struct rpm_package *fix, const struct rpm_package *here,
+                       const struct rpm_package *package)
+{
+    return is_same(fix, package) && rpm_compare(here->version, fix->version) < 0 &&
+           rpm_compare(fix->version, package->version) <= 0;
 }
 
 bool rpm_brings_fix(const struct rpm_package *package, const struct rpm_list *installed,
@@ -105,13 +115,24 @@ bool rpm_brings_fix(const struct rpm_package *package, const struct rpm_list *in
 {
     const struct rpm_package *here = rpm_newest(installed, package);
     for (uint32_t i = 0; here != NULL && i < fixes->count; i++) {
-        const struct rpm_package *fix = &fixes->list[i];
-        if (is_same(fix, package) && rpm_compare(here->version, fix->version) < 0 &&
-            rpm_compare(fix->version, package->version) <= 0) {
+        if (is_new_fix(&fixes->list[i], here, package)) {
             return true;
         }
     }
     return false;
+}
+
+char *rpm_join_advisories(const struct rpm_package *package, const struct rpm_list *installed,
+                          const struct rpm_list *fixes)
+{
+    const struct rpm_package *here = rpm_newest(installed, package);
+    STRV ids = {0};
+    for (uint32_t i = 0; here != NULL && i < fixes->count; i++) {
+        if (is_new_fix(&fixes->list[i], here, package)) {
+            strv_add(&ids, fixes->list[i].advisory);
+        }
+    }
+    return cau_advisories_join(&ids);
 }
 
 /* Is the package named after the version of a kernel? "kpatch-patch-5_14_0-70_13_1" and

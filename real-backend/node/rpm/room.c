@@ -42,15 +42,18 @@ static uint64_t sum_outgoing(const struct rpm_state *state, const struct rpm_pla
  * their %posttrans script, when the oldest one is gone already. */
 static uint64_t sum_removed_kernels(const struct rpm_state *state, const struct rpm_plan *plan)
 {
-    STRV releases = {0};
+    STRV releases = {0}, versions = {0};
     for (uint32_t i = 0; i < plan->removed.count; i++) {
         const struct rpm_package *old = &plan->removed.list[i];
         CAU_OWNED char *release = xasprintf("%s.%s", rpm_without_epoch(old->version), old->arch);
         if (rpm_is_kernel(state, old->name)) {
             strv_add_once(&releases, release);
+            strv_add_once(&versions, rpm_without_epoch(old->version));
         }
     }
-    return room_boot_bytes(&releases);
+    /* Red Hat's file names have the architecture. Those of other kernels may lack it. */
+    uint64_t bytes = room_boot_bytes(&releases);
+    return bytes > 0 ? bytes : room_boot_bytes(&versions);
 }
 
 char *rpm_room_lacks(const struct rpm_state *state, const struct rpm_plan *plan,

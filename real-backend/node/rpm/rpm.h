@@ -17,9 +17,10 @@
 
 struct rpm_package {
     char *name, *arch, *version;
-    char *key;     /* NAME.ARCH: what a run pins */
-    char *id;      /* NAME.ARCH=VERSION */
-    uint64_t size; /* to download; 0 = not known */
+    char *key;      /* NAME.ARCH: what a run pins */
+    char *id;       /* NAME.ARCH=VERSION */
+    uint64_t size;  /* to download; 0 = not known */
+    char *advisory; /* in a list of rpm_manager.advisories: an advisory's id, or a CVE number */
 };
 
 struct rpm_list {
@@ -49,6 +50,10 @@ const char *rpm_without_epoch(const char *version);
 /* Is a fix of this package among `fixes` that `package` has and `installed` lacks? */
 bool rpm_brings_fix(const struct rpm_package *package, const struct rpm_list *installed,
                     const struct rpm_list *fixes);
+
+/* Returns the `advisory` of each such fix, as a malloc'd text for wire_update, or NULL. */
+char *rpm_join_advisories(const struct rpm_package *package, const struct rpm_list *installed,
+                          const struct rpm_list *fixes);
 
 /* ---- what is installed (state.c) ---- */
 
@@ -209,6 +214,9 @@ struct rpm_manager {
                                 struct rpm_list *ret);
     /* The versions that the selected advisories ask for. */
     bool (*fixes)(struct rpm_task *task, struct rpm_list *ret);
+    /* The versions that pending security advisories ask for, once for each advisory and each of
+     * its CVEs. With `only`, those of that id instead, even if they are installed. */
+    bool (*advisories)(struct rpm_task *task, const char *only, struct rpm_list *ret);
     /* The versions that advisories ask for which also ask for a restart. */
     bool (*restart_fixes)(struct rpm_task *task, struct rpm_list *ret);
     /* Downloads, and has rpm test the transaction for space and conflicts of files. */
@@ -232,7 +240,10 @@ extern const struct rpm_manager dnf_manager, zypper_manager;
 /* ---- rollbacks (undo.c) ---- */
 
 struct undo rpm_undo(struct rpm_task *task);
-void rpm_undo_prepare(struct rpm_task *task, const struct rpm_plan *plan);
+bool rpm_undo_prepare(struct rpm_task *task, const struct rpm_plan *plan);
+
+/* Returns why none of the plan's changes could be undone, malloc'd; or NULL. */
+char *rpm_undo_predict_all(const struct rpm_task *task, const struct rpm_plan *plan);
 
 /* The first looks up the old versions that the repositories have. The second then returns
  * wire_update.undo_obstacle for a change, malloc'd. */

@@ -463,7 +463,8 @@ static bool narrow(struct rpm_task *task, struct rpm_plan *plan, struct pkg_drif
 /* ---- the offer ---- */
 
 static void offer_change(const struct rpm_task *task, const struct rpm_plan *plan,
-                         const struct rpm_package *change, const struct rpm_list *restart_fixes)
+                         const struct rpm_package *change, const struct rpm_list *restart_fixes,
+                         const char *no_undo)
 {
     const struct rpm_package *here = rpm_newest(&task->state.installed, change);
     const char *old = here == NULL ? "" : here->version;
@@ -472,6 +473,8 @@ static void offer_change(const struct rpm_task *task, const struct rpm_plan *pla
     CAU_OWNED char *title = xasprintf("%s %s", change->name, change->version);
     CAU_OWNED char *now = xasprintf("now %s", old);
     CAU_OWNED char *obstacle = rpm_undo_predict(task, plan, change);
+    CAU_OWNED char *advisories =
+        rpm_join_advisories(change, &task->state.installed, &task->security_fixes);
     plugin_say_update(&(struct wire_update){
         .id = change->id,
         .name = change->key,
@@ -479,8 +482,9 @@ static void offer_change(const struct rpm_task *task, const struct rpm_plan *pla
         .title = title,
         .description = here == NULL ? "new on this node" : now,
         .previous = old,
-        .undo_obstacle = obstacle,
-        .security = rpm_brings_fix(change, &task->state.installed, &task->security_fixes),
+        .undo_obstacle = no_undo != NULL ? no_undo : obstacle,
+        .security = advisories != NULL,
+        .advisories = advisories,
         .size = change->size,
         .restart = restart,
         .long_restart_hint = restart && change->size > PKG_LONG_RESTART,
@@ -561,20 +565,6 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
     return rpm_check(task, pkg_check_removals(&losses, &task->options));
 }
 
-/* Finds all security advisories, whichever the arguments select. */
-static bool find_security_fixes(struct rpm_task *task)
-{
-    struct strv advisories = task->advisories, severities = task->severities;
-    bool security = task->options.security;
-    task->advisories = task->severities = (struct strv){0};
-    task->options.security = true;
-    bool ok = task->manager->fixes(task, &task->security_fixes);
-    task->advisories = advisories;
-    task->severities = severities;
-    task->options.security = security;
-    return ok;
-}
-
 void rpm_scan(struct rpm_task *task)
 {
     RPM_PLAN plan = {0};
@@ -585,7 +575,8 @@ void rpm_scan(struct rpm_task *task)
     proxy_report_unused_scripts();
     if (!look(task, &plan) || !rpm_undo_find_versions(task, &plan) ||
         (plan.changes.count > 0 &&
-         (!task->manager->restart_fixes(task, &restart_fixes) || !find_security_fixes(task)))) {
+         (!task->manager->restart_fixes(task, &restart_fixes) ||
+          !task->manager->advisories(task, NULL, &task->security_fixes)))) {
         plugin_say_failed(task->error, "%s", task->why);
         return;
     }
@@ -597,8 +588,9 @@ void rpm_scan(struct rpm_task *task)
         return;
     }
     rpm_report_release(&task->state, &plan);
+    CAU_OWNED char *no_undo = rpm_undo_predict_all(task, &plan);
     for (uint32_t i = 0; i < plan.changes.count; i++) {
-        offer_change(task, &plan, &plan.changes.list[i], &restart_fixes);
+        offer_change(task, &plan, &plan.changes.list[i], &restart_fixes, no_undo);
     }
     for (uint32_t i = 0; i < task->state.unfinished.count; i++) {
         const struct rpm_package *package = &task->state.unfinished.list[i];

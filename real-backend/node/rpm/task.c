@@ -176,6 +176,21 @@ static void answer_restart(struct rpm_task *task)
     pkg_answer_restart(task->request, reason);
 }
 
+/* Without usable indexes, the versions stay unknown. */
+static void report_fixed_versions(struct rpm_task *task, const char *advisory)
+{
+    RPM_LIST fixes = {0};
+    STRV ids = {0};
+    task->manager->advisories(task, advisory, &fixes);
+    for (uint32_t i = 0; i < fixes.count; i++) {
+        const struct rpm_package *here = rpm_newest(&task->state.installed, &fixes.list[i]);
+        if (here != NULL) {
+            strv_addf(&ids, "%s=%s", here->key, fixes.list[i].version);
+        }
+    }
+    pkg_say_names(WIRE_NOTE_FIXED, "fixed", &ids);
+}
+
 static void list_installed(struct rpm_task *task)
 {
     if (!rpm_check(task, rpm_state_read(&task->state))) {
@@ -188,6 +203,9 @@ static void list_installed(struct rpm_task *task)
         strv_add(rpm_has(&task->state.unfinished, id) ? &unfinished : &installed, id);
     }
     rpm_recall_sources(task);
+    if (task->request->packages.advisory != NULL) {
+        report_fixed_versions(task, task->request->packages.advisory);
+    }
     CAU_OWNED char *reason = task->options.need_restart ? task->manager->restart(task) : NULL;
     pkg_report_installed(&installed, &unfinished, reason);
 }

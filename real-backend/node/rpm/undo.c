@@ -376,29 +376,46 @@ struct undo rpm_undo(struct rpm_task *task)
     return (struct undo){task->manager->name, task->request, &manager, task};
 }
 
-void rpm_undo_prepare(struct rpm_task *task, const struct rpm_plan *plan)
+static uint64_t estimate_installation(const struct rpm_plan *plan)
 {
-    CAU_AT_END(undo_staged_clear)
-    struct undo_staged staged = {.size = plan->growth + COMPRESSION * plan->download};
-    struct undo undo = rpm_undo(task);
+    return plan->growth + COMPRESSION * plan->download;
+}
+
+static const char *find_obstacle(const struct rpm_task *task, const struct rpm_plan *plan)
+{
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         const struct rpm_package *new = &plan->changes.list[i];
         const struct rpm_package *old = rpm_newest(&task->state.installed, new);
+        if (old != NULL && !streq(old->key, new->key)) {
+            return "a package changes its architecture";
+        }
+    }
+    return NULL;
+}
+
+bool rpm_undo_prepare(struct rpm_task *task, const struct rpm_plan *plan)
+{
+    CAU_AT_END(undo_staged_clear)
+    struct undo_staged staged = {.size = estimate_installation(plan),
+                                 .obstacle = find_obstacle(task, plan)};
+    struct undo undo = rpm_undo(task);
+    for (uint32_t i = 0; i < plan->changes.count; i++) {
+        const struct rpm_package *new = &plan->changes.list[i];
         undo_list_add(&staged.installs,
                       (struct undo_package){.name = new->key, .version = new->version});
-        if (old != NULL && !streq(old->key, new->key)) {
-            staged.obstacle = "a package changes its architecture";
-        }
     }
     for (uint32_t i = 0; i < plan->removed.count; i++) {
         const struct rpm_package *old = &plan->removed.list[i];
         undo_list_add(&staged.removals,
                       (struct undo_package){.name = old->key, .version = old->version});
     }
-    undo_prepare(&undo, &staged);
+    if (!rpm_check(task, undo_prepare(&undo, &staged))) {
+        return false;
+    }
     if (has_kernel(task, &plan->changes)) {
         save_default(task->request->run, BEFORE_RUN);
     }
+    return true;
 }
 
 bool rpm_undo_find_versions(struct rpm_task *task, const struct rpm_plan *plan)
@@ -406,6 +423,16 @@ bool rpm_undo_find_versions(struct rpm_task *task, const struct rpm_plan *plan)
     return !undo_is_predicted(task->request) ||
            (rpm_check(task, rpm_find_multiversion(&task->state)) &&
             find_available(task, &plan->changes) && find_available(task, &plan->removed));
+}
+
+char *rpm_undo_predict_all(const struct rpm_task *task, const struct rpm_plan *plan)
+{
+    if (!undo_is_predicted(task->request) || plan->changes.count == 0) {
+        return NULL;
+    }
+    const char *obstacle = find_obstacle(task, plan);
+    return obstacle != NULL ? xstrdup(obstacle)
+                            : undo_predict_space(0, estimate_installation(plan), plan->download);
 }
 
 char *rpm_undo_predict(const struct rpm_task *task, const struct rpm_plan *plan,
@@ -427,7 +454,7 @@ char *rpm_undo_predict(const struct rpm_task *task, const struct rpm_plan *plan,
             rpm_has(&task->old_versions, plan->removed.list[i].id) ? NULL : &plan->removed.list[i];
     }
     if (lost != NULL) {
-        return xasprintf("no repository has %s %s", lost->name, lost->version);
+        return xasprintf(WIRE_OLD_UNAVAILABLE "%s %s", lost->name, lost->version);
     }
     char *why = undo_check_vendor(task->manager->name, task->request, change->key,
                                   old != NULL ? old->version : "", change->version);

@@ -369,6 +369,80 @@ static bool restart_fixes(struct rpm_task *task, struct rpm_list *ret)
     return read_patches(task, ret, asks_for_restart);
 }
 
+/* Adds the name and the CVE numbers of a patch, if it is a security patch or is asked for. */
+static void read_patch_ids(struct strv *ret, const char *at, const char *only)
+{
+    CAU_OWNED char *patch = xstrndup(at, (size_t)(strstr(at, "</update>") - at));
+    CAU_OWNED char *name = node_xml_attribute(at, "name");
+    STRV ids = {0};
+    strv_add(&ids, name);
+    for (const char *issue = patch; node_xml_next(&issue, "<issue ");) {
+        CAU_OWNED char *id = node_xml_attribute(issue, "id");
+        if (node_xml_attribute_is(issue, "type", "cve")) {
+            strv_add(&ids, id);
+        }
+    }
+    bool is_wanted =
+        only == NULL && (ids.count > 1 || node_xml_attribute_is(at, "category", "security"));
+    for (uint32_t i = 0; only != NULL && i < ids.count; i++) {
+        is_wanted |= strcasecmp(ids.list[i], only) == 0;
+    }
+    if (is_wanted) {
+        strv_add_all(ret, &ids);
+    }
+}
+
+/* Adds the packages of one patch from the output of `zypper info`, once for each of its ids. */
+static void add_patch_packages(struct rpm_list *ret, const struct rpm_task *task,
+                               const struct strv *ids)
+{
+    CAU_OWNED char *heading = xasprintf("Information for patch %s:", ids->list[0]);
+    const char *at = task->output.data;
+    if (!node_xml_next(&at, heading)) {
+        return;
+    }
+    const char *end = strstr(at, "\nInformation for patch ");
+    CAU_OWNED char *section = xstrndup(at, end != NULL ? (size_t)(end - at) : strlen(at));
+    RPM_LIST packages = {0};
+    read_conflicts(&packages, section, &task->state.installed);
+    for (uint32_t i = 0; i < packages.count; i++) {
+        for (uint32_t k = 0; k < ids->count; k++) {
+            rpm_add_copy(ret, &packages.list[i]);
+            ret->list[ret->count - 1].advisory = xstrdup(ids->list[k]);
+        }
+    }
+}
+
+static bool advisories(struct rpm_task *task, const char *only, struct rpm_list *ret)
+{
+    STRV patches = {0}, id_lists = {0};
+    call_indexed(task,
+                 only != NULL ? "--xmlout list-patches --all"
+                              : "--xmlout list-patches --with-optional",
+                 NULL);
+    for (const char *at = task->output.data;
+         node_xml_next(&at, "<update ") && strstr(at, "</update>") != NULL;) {
+        STRV ids = {0};
+        read_patch_ids(&ids, at, only);
+        if (ids.count > 0) {
+            CAU_OWNED char *joined = strv_join(&ids, "\n");
+            strv_addf(&patches, "patch:%s", ids.list[0]);
+            strv_add(&id_lists, joined);
+        }
+    }
+    if (patches.count > 0) {
+        call_indexed(task, "info --conflicts", &patches);
+    }
+    for (uint32_t i = 0; i < id_lists.count; i++) {
+        STRV ids = {0};
+        strv_split(&ids, id_lists.list[i], "\n");
+        if (ids.count > 0) {
+            add_patch_packages(ret, task, &ids);
+        }
+    }
+    return succeeded(task, "zypper");
+}
+
 /* zypper would notice a full disk only in the middle of the installation. */
 static bool test_downloads(struct rpm_task *task, const struct rpm_list *packages)
 {
@@ -530,6 +604,7 @@ const struct rpm_manager zypper_manager = {
     .versions = versions,
     .unfiltered_versions = versions, /* locks hide nothing from a search */
     .fixes = fixes,
+    .advisories = advisories,
     .restart_fixes = restart_fixes,
     .stage = stage,
     .install = install,

@@ -45,13 +45,29 @@ void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot
 void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *snapshot,
                          const struct marks *marks, const struct cau_options *options);
 
-/* Returns the newest RUN_RESULT_FILE that the nodes have sent, unless a run is under way; or NULL.
- * The caller deletes it. */
+/* Return the newest RUN_RESULT_FILE that the nodes have sent, or NULL. The second also returns NULL
+ * while a run is under way. The caller deletes it. */
+cJSON *run_newest_result(const struct snapshot *snapshot, const struct run_told *told);
 cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *told);
 
 /* Builds the items of the live cluster. Its cause is that of `last_result`, which may be NULL. */
 void run_items_of_cluster(struct cau_items *ret, const struct run_request *request,
                           const struct real_answer *answer, const struct run_told *told,
                           const struct marks *marks, const cJSON *last_result, const cJSON *past);
+
+/* Adds the nodes that the last run has not finished, if it was an update that was stopped. */
+void run_list_unfinished(struct strv *ret, const cJSON *last_result, const cJSON *past);
+
+/* ---- continues.c ---- */
+
+/* Adds the member "Continues" to RUN_RESULT_FILE, if the run is about to wait for a window. */
+void continues_store(cJSON *result, const struct run *run);
+
+/* Returns that member if the cluster's run is waiting for a window, or NULL. `told` needs that
+ * file. The caller deletes the result. */
+cJSON *continues_find(const struct snapshot *snapshot, const struct run_told *told);
+
+/* Prints the line "Continues", or nothing for NULL. */
+void continues_print(const cJSON *continues);
 
 #endif

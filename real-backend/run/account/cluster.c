@@ -52,54 +52,49 @@ void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *s
     }
 }
 
-static bool has_ban(const struct snapshot *snapshot, const char *service, const char *node)
+static void add_ban(struct cau_standing *standing, const struct guard *guard, uint32_t node,
+                    uint32_t index)
 {
-    for (uint32_t i = 0; i < snapshot->holds.ban_count; i++) {
-        const struct ban *ban = &snapshot->holds.bans[i];
-        if (streq(ban->service, service) && streq(ban->node, node)) {
-            return true;
+    const struct snapshot *snapshot = guard->snapshot;
+    const char *service = snapshot->services.list[index].name, *host = snapshot->nodes[node].name;
+    const struct cau_copy_record *record = guard_copy(guard, node, index);
+    const struct ban *ban = bans_find(&snapshot->bans, service, host);
+    bool has_primary = guard->rows[index].planned.promoted > 0;
+    if (ban == NULL || !cau_ban_is_in_force((uint8_t)ban->kind)) {
+        /* It may need a ban that nobody can write without quorum or a coordinator. */
+        if (cau_ban_is_in_force(record->ban) && !has_primary &&
+            snapshot->nodes[node].facts.standby == CAU_STANDBY_OURS) {
+            cau_standing_add_ban(standing, service, host, "", "");
         }
-    }
-    return false;
-}
-
-/* Adds the bans that are due, but that nobody can write without quorum or a coordinator. */
-static void add_missing_bans(struct cau_standing *standing, const struct snapshot *snapshot,
-                             const struct service *service)
-{
-    if (service_count(services_find(&snapshot->planned, service->name)).promoted > 0) {
         return;
     }
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        const struct snapshot_node *node = &snapshot->nodes[i];
-        cau_msec since = copy_left_behind_at(snapshot, service, node);
-        if (since != 0 && !has_ban(snapshot, service->name, node->name)) {
-            cau_standing_add_ban(standing, service->name, node->name, "", since, false);
-        }
-    }
+    bool needs_rebuild = record->wait == CAU_BAN_WAIT_REBUILD;
+    bool must_start = needs_rebuild && ban->kind == CAU_BAN_INSTANCE && !ban->is_legacy;
+    struct cau_banned_copy *copy = cau_standing_add_ban(
+        standing, service, host, ban->id, must_start ? ban_promoted_role(&snapshot->cib) : "");
+    copy->since = ban->outdated_at;
+    copy->has_primary = has_primary;
+    copy->needs_rebuild = needs_rebuild;
+    copy->is_promoted = record->promoted_outdated;
 }
 
 void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot)
 {
+    CAU_AT_END(copy_tracker_clear) struct copy_tracker copies = {0};
+    const struct guard_rules rules = {.copies = &copies};
+    CAU_AT_END(guard_clear) struct guard guard;
+    guard_init(&guard, &rules, snapshot);
+    copy_tracker_judge(&copies, &guard, run_now());
     for (uint32_t i = 0; i < snapshot->services.count; i++) {
-        add_missing_bans(standing, snapshot, &snapshot->services.list[i]);
-    }
-    for (uint32_t i = 0; i < snapshot->holds.ban_count; i++) {
-        const struct ban *ban = &snapshot->holds.bans[i];
-        if (cau_ban_is_in_force((uint8_t)ban->kind)) {
-            cau_standing_add_ban(
-                standing, ban->service, ban->node, ban->id, ban->outdated_at,
-                service_count(services_find(&snapshot->planned, ban->service)).promoted > 0);
+        for (uint32_t node = 0; guard.rows[i].promotable && node < snapshot->node_count; node++) {
+            add_ban(standing, &guard, node, i);
         }
     }
 }
 
-cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *told)
+cJSON *run_newest_result(const struct snapshot *snapshot, const struct run_told *told)
 {
     cJSON *newest = NULL;
-    if (run_lock_is_run(&snapshot->lock) || run_rests(snapshot, NULL)) {
-        return NULL;
-    }
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         for (uint32_t k = 0; k < told[i].notes.count; k++) {
             const struct wire_pair *file = &told[i].notes.list[k];
@@ -111,6 +106,21 @@ cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *t
         }
     }
     return newest;
+}
+
+cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *told)
+{
+    bool is_under_way = run_lock_is_run(&snapshot->lock) || run_rests(snapshot, NULL);
+    return is_under_way ? NULL : run_newest_result(snapshot, told);
+}
+
+void run_list_unfinished(struct strv *ret, const cJSON *last_result, const cJSON *past)
+{
+    JSON_FOR_EACH (node, json_get_array(last_result, "Unfinished")) {
+        if (past_node(past, wire_text(cJSON_GetStringValue(node))) != NULL) { /* still a member */
+            strv_add(ret, node->valuestring);
+        }
+    }
 }
 
 /* ---- how it stands ---- */
@@ -127,6 +137,36 @@ static void add_nodes(struct cau_standing *standing, const struct snapshot *snap
         cau_standing_add_node(standing, node->name,
                               cau_conditions_of(&facts, snapshot->maintenance, marked) |
                                   (locked_out ? CAU_CONDITION_LOCKED_OUT : 0u));
+    }
+}
+
+static void add_connection_errors(struct cau_items *items, const struct snapshot *snapshot,
+                                  const struct run_told *told)
+{
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (told[i].failure != NULL) {
+            CAU_ADD(items, CAU_ITEM_CONNECTION_ERROR, .node = snapshot->nodes[i].name,
+                    .detail = told[i].failure);
+        }
+    }
+}
+
+/* Maintenance mode also makes services unmanaged, but has an item of its own. */
+static void add_unmanaged(struct cau_items *items, const struct snapshot *snapshot)
+{
+    for (uint32_t i = 0; i < snapshot->node_count && !snapshot->maintenance; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        STRV names = {0};
+        for (uint32_t k = 0; k < snapshot->services.count && !node->facts.maintenance; k++) {
+            const struct service *service = &snapshot->services.list[k];
+            const struct service_instance *own = service_instance_on(service, node->name);
+            if (service->guarded && own != NULL && !own->managed && !own->blocked) {
+                strv_add(&names, service->name);
+            }
+        }
+        if (names.count > 0) {
+            CAU_ADD(items, CAU_ITEM_UNMANAGED, .node = node->name, .services = &names);
+        }
     }
 }
 
@@ -213,7 +253,7 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
 {
     const struct snapshot *snapshot = &answer->snapshot;
     bool running = run_lock_is_run(&snapshot->lock);
-    *ret = (struct cau_items){0};
+    *ret = (struct cau_items){.is_patroni = snapshot->kind == KIND_PATRONI};
     JSON_FOR_EACH (line, json_get_array(last_result, "Cause")) {
         CAU_ADD(ret, CAU_ITEM_LAST_CAUSE, .detail = cJSON_GetStringValue(line));
     }
@@ -228,20 +268,23 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
     run_add_fail_counts(&standing, snapshot, marks, &request->options);
     run_add_bans(&standing, snapshot);
     cau_items_add_state(ret, &standing);
+    add_connection_errors(ret, snapshot, told);
+    add_unmanaged(ret, snapshot);
     marks_add_items(ret, marks);
     patched_add_items(ret, past);
     add_owed_work(ret, snapshot);
 
-    CAU_OWNED char *cluster = run_cluster_argument(request);
-    const cJSON *options = json_get_object(past, "Options");
-    CAU_OWNED char *command = run_update_command(cluster, options);
-    cau_items_set_commands(ret, cluster, command, json_get_string(options, "Run", NULL));
+    run_set_advice_commands(ret, request, json_get_object(past, "Options"));
     if (running) {
         cau_items_add_urgent_steps(ret, &standing);
         advise_on_run(ret, snapshot, past);
         return;
     }
     cau_items_add_repairs(ret, &standing);
+    JSON_OWNED *continues = continues_find(snapshot, told);
+    if (json_get_bool(continues, "NoWait")) {
+        CAU_ADD(ret, CAU_ADVICE_RUN_AGAIN, .condition = "in that window, ");
+    }
     if (snapshot->lock.phase != CAU_LOCK_FREE || run_rests(snapshot, NULL)) {
         return; /* a new run would be refused, or would continue the waiting one */
     }
@@ -249,6 +292,7 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
     failing_advise(ret, past, marks);
     STRV owing =
         cau_standing_nodes_with(&standing, CAU_CONDITION_SUSPENDED | CAU_CONDITION_RESTART_NEEDED);
+    run_list_unfinished(&owing, last_result, past);
     if (marks->count == 0 && (owing.count > 0 || standing.ban_count > 0)) {
         CAU_ADD(ret, CAU_ADVICE_RUN_AGAIN,
                 .condition = cau_items_have_steps(ret) ? "after that, " : NULL);

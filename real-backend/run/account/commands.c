@@ -2,6 +2,7 @@
 #include "real-backend/run/account/commands.h"
 
 #include "core/driver/password.h"
+#include "core/driver/plan_file.h"
 #include "core/driver/report/items.h"
 #include "core/driver/report/json_tree.h"
 #include "core/util/plain.h"
@@ -179,6 +180,25 @@ static char *format_rollback_arguments(const struct cau_options *options)
     return cau_text_take(&text);
 }
 
+void run_advice_set_plan(cJSON *options, const struct run_request *request)
+{
+    const struct saved_plan *plan = &request->plan;
+    CAU_OWNED char *digest = xstrndup(plan_file_digest(plan->json), PLAN_SHORT_DIGEST);
+    if (plan->json == NULL || streq(json_get_string(options, "Plan", NULL), digest)) {
+        return;
+    }
+    CAU_OWNED char *absolute = plan->dir != NULL ? realpath(plan->dir, NULL) : NULL;
+    CAU_TEXT(flags);
+    cau_text_flag(&flags, "--plan",
+                  absolute != NULL    ? absolute
+                  : plan->dir != NULL ? plan->dir
+                                      : "DIR");
+    cau_text_flag(&flags, "--digest", digest);
+    cau_text_say(&flags, request->no_wait ? " --no-wait" : "");
+    json_set_string(options, "Plan", digest);
+    json_set_string(options, "RunPlan", flags.data);
+}
+
 cJSON *run_advice_options(const struct run_request *request)
 {
     CAU_OWNED char *run = format_options(request, FOR_REPEAT);
@@ -190,6 +210,7 @@ cJSON *run_advice_options(const struct run_request *request)
     json_set_string(options, "RollbackArguments", arguments);
     json_set(options, "ByRole", cJSON_CreateBool(request->as_role != NULL));
     json_set(options, "AutoRollback", cJSON_CreateBool(request->options.policy.auto_rollback));
+    run_advice_set_plan(options, request);
     return options;
 }
 
@@ -202,18 +223,15 @@ char *run_take_over_options(const struct run_request *request)
 
 /* ---- commands ---- */
 
-static void append_login(struct cau_text *text, const struct run_request *request)
-{
-    cau_text_flag(text, "--credential", request->options.credential);
-    cau_text_flag(text, CAU_PASSWORD_FLAG, cau_password_later_source());
-}
-
 char *run_cluster_argument(const struct run_request *request)
 {
     CAU_TEXT(argument);
     cau_text_word(&argument, request->cluster != NULL ? request->cluster : "CLUSTER");
-    cau_text_say(&argument, request->clusterless ? " --backend local" : "");
-    append_login(&argument, request);
+    if (kind_of_backend(request->backend) != KIND_PACEMAKER) {
+        cau_text_flag(&argument, "--backend", request->backend);
+    }
+    cau_text_flag(&argument, "--credential", request->options.credential);
+    cau_text_flag(&argument, CAU_PASSWORD_FLAG, cau_password_later_source());
     return cau_text_take(&argument);
 }
 
@@ -229,11 +247,6 @@ char *run_repeat_command(const struct run_request *request)
             cau_text_word(&command, request->operand);
         }
         cau_text_say(&command, options);
-    } else if (request->plan.dir != NULL) {
-        cau_text_say(&command, "caucus run");
-        cau_text_flag(&command, "--plan", request->plan.dir);
-        cau_text_flag(&command, "--digest", request->plan.digest);
-        append_login(&command, request);
     } else {
         JSON_OWNED *options = run_advice_options(request);
         return run_update_command(cluster, options);
@@ -241,11 +254,30 @@ char *run_repeat_command(const struct run_request *request)
     return cau_text_take(&command);
 }
 
-char *run_update_command(const char *cluster, const cJSON *options)
+static char *format_unplanned_command(const char *cluster, const cJSON *options)
 {
     return json_get_bool(options, "ByRole")
                ? xasprintf("caucus role run-now %s", cluster)
                : xasprintf("caucus run %s%s", cluster, json_get_string(options, "Run", ""));
+}
+
+char *run_update_command(const char *cluster, const cJSON *options)
+{
+    const char *plan = json_get_string(options, "RunPlan", NULL);
+    return plan != NULL ? xasprintf("caucus run %s%s", cluster, plan)
+                        : format_unplanned_command(cluster, options);
+}
+
+void run_set_advice_commands(struct cau_items *items, const struct run_request *request,
+                             const cJSON *options)
+{
+    CAU_OWNED char *cluster = run_cluster_argument(request);
+    CAU_OWNED char *command = run_update_command(cluster, options);
+    const char *plan = json_get_string(options, "Plan", NULL);
+    cau_items_set_commands(items, cluster, command, json_get_string(options, "Run", NULL));
+    cau_replace(&items->plan, plan != NULL ? xstrdup(plan) : NULL);
+    cau_replace(&items->run_without_plan,
+                plan != NULL ? format_unplanned_command(cluster, options) : NULL);
 }
 
 char *run_rollback_command(const char *cluster, const cJSON *options,

@@ -166,8 +166,11 @@ static void fetch_plugins(cJSON *past, struct history_source *source)
     }
 }
 
-cJSON *past_gather(const struct run_request *request, const struct real_cluster *cluster,
-                   const struct real_answer *answer, const struct run_told *told)
+/* The caller frees its member `silent`. */
+static struct history_source choose_source(const struct run_request *request,
+                                           const struct real_cluster *cluster,
+                                           const struct real_answer *answer,
+                                           const struct run_told *told)
 {
     const struct snapshot *snapshot = &answer->snapshot;
     struct history_source source = {
@@ -180,6 +183,24 @@ cJSON *past_gather(const struct run_request *request, const struct real_cluster 
             run_pairs_add(&source.silent, snapshot->nodes[i].name, "");
         }
     }
+    return source;
+}
+
+cJSON *past_fetch_options(const struct run_request *request, const struct real_cluster *cluster,
+                          const struct real_answer *answer, const struct run_told *told)
+{
+    struct history_source source = choose_source(request, cluster, answer, told);
+    JSON_OWNED *past = new_past(&answer->snapshot);
+    fetch_options(past, &source);
+    run_pairs_done(&source.silent);
+    return cJSON_DetachItemFromObjectCaseSensitive(past, "Options");
+}
+
+cJSON *past_gather(const struct run_request *request, const struct real_cluster *cluster,
+                   const struct real_answer *answer, const struct run_told *told)
+{
+    const struct snapshot *snapshot = &answer->snapshot;
+    struct history_source source = choose_source(request, cluster, answer, told);
     MARKS marks = {0};
     marks_parse(&marks, snapshot->marks);
     CAU_AT_END(history_done) struct history history = {0};
@@ -243,11 +264,17 @@ void run_read_past(struct run *run, const struct real_answer *answer, const stru
     bool has_own_options = policy->rollback
                                ? streq(request->command->name, "rollback") && !policy->auto_rollback
                                : request->plan.json == NULL || request->plan.dir != NULL;
+    has_own_options &= !request->options.force_recovery;
     run->past = !has_own_options || needs_reports(&request->options, &answer->snapshot)
                     ? past_gather(request, &run->cluster, answer, told)
                     : new_past(&answer->snapshot);
     if (!policy->rollback && has_own_options) {
         json_set(run->past, "Options", run_advice_options(request));
+    } else if (!policy->rollback) { /* a predecessor may have died before it stored its options */
+        cJSON *stored = cJSON_GetObjectItemCaseSensitive(run->past, "Options");
+        run_advice_set_plan(
+            cJSON_IsObject(stored) ? stored : json_set(run->past, "Options", cJSON_CreateObject()),
+            request);
     }
     CAU_OWNED char *command = format_command(run, has_own_options);
     CAU_OWNED char *take_over = run_take_over_options(request);

@@ -40,6 +40,10 @@ struct run;
 cJSON *past_gather(const struct run_request *request, const struct real_cluster *cluster,
                    const struct real_answer *answer, const struct run_told *told);
 
+/* The same for only its member "Options". Returns NULL if no node has them. */
+cJSON *past_fetch_options(const struct run_request *request, const struct real_cluster *cluster,
+                          const struct real_answer *answer, const struct run_told *told);
+
 /* Sets PAST_IDLE_RUN. `past` may be NULL. */
 void past_set_last_run(cJSON *past, const struct cau_report *report);
 

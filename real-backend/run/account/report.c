@@ -10,7 +10,7 @@ struct run_request run_original_request(const struct run *run)
     struct run_request request = *run->request;
     if (request.resume) {
         request.cluster = run->live.manifest.spelled;
-        request.clusterless = run->live.manifest.clusterless;
+        request.backend = kind_words[run->live.manifest.kind].backend;
         request.options.credential = run->live.manifest.credential;
         request.options.policy.rollback = run->plan.policy.rollback;
     }
@@ -77,6 +77,9 @@ cJSON *run_context(const struct run *run)
         json_put_string(&json, snapshot->nodes[i].name, snapshot->nodes[i].site);
     }
     json_end(&json);
+    if (run->cluster.kind == KIND_PATRONI) {
+        json_put_bool(&json, "Patroni", true);
+    }
     marks_put(&json, marks);
     json_put_string(&json, "Warnings", marks->unreadable ? MARKS_UNREADABLE : NULL);
     json_end(&json);
@@ -169,5 +172,16 @@ char *run_result_text(const struct run *run)
     for (uint32_t i = 0; i < causes.count; i++) {
         json_append(cause, cJSON_CreateString(causes.list[i]));
     }
+    bool was_stopped =
+        !report.rollback && streq(report.status, cau_word_status(CAU_STATUS_CANCELED));
+    cJSON *unfinished = json_set(result, "Unfinished", cJSON_CreateArray());
+    for (size_t i = 0; was_stopped && i < report.node_count; i++) {
+        const struct cau_node_result *node = &report.nodes[i];
+        if (node->error.why != CAU_WHY_EXCLUDED &&
+            !streq(node->status, cau_word_status(CAU_STATUS_SUCCEEDED))) {
+            json_append(unfinished, cJSON_CreateString(node->name));
+        }
+    }
+    continues_store(result, run);
     return json_print(result);
 }

@@ -97,6 +97,31 @@ void check_unused_probes(struct check *check)
     }
 }
 
+/* ---- changed files ---- */
+
+void check_ask_agent_files(struct check *check)
+{
+    STRV patterns = {0};
+    CIB_EACH(resource, check->cib->resources)
+    {
+        if (resource->type == NULL) {
+            continue;
+        }
+        if (streq(resource->standard, "stonith")) {
+            CAU_OWNED char *agent = xasprintf("/usr/sbin/%s", resource->type);
+            strv_add_once(&patterns, agent);
+        } else if (streq(resource->standard, "ocf") && resource->provider != NULL) {
+            CAU_OWNED char *agent =
+                xasprintf("/usr/lib/ocf/resource.d/%s/%s", resource->provider, resource->type);
+            CAU_OWNED char *libraries = xasprintf("/usr/lib/ocf/lib/%s/*", resource->provider);
+            strv_add_once(&patterns, agent);
+            strv_add_once(&patterns, libraries);
+        }
+    }
+    CAU_OWNED char *operand = strv_join(&patterns, "\n");
+    check_ask(check, check->rule->name, operand);
+}
+
 /* ---- units ---- */
 
 void check_ask_units(struct check *check)

@@ -1,5 +1,5 @@
 /* The rule `capabilities`: tries the measurement that a run makes before each drain, and reports
- * what the run could not compare afterwards. */
+ * what the run could not compare afterwards. The rule `links` judges a part of that measurement. */
 #include "real-backend/coordinator/capabilities.h"
 #include "real-backend/run/check/check.h"
 
@@ -59,5 +59,16 @@ void check_capabilities(struct check *check)
             find_unmeasured(check, i);
         }
         agent_calls_clear(&check->calls[i]);
+    }
+}
+
+void check_links(struct check *check)
+{
+    EACH_NODE(i)
+    {
+        CAU_OWNED char *down = run_nodes_describe_links(&check->told[i], check->snapshot);
+        if (down != NULL && check_heard(check, i)) {
+            check_find(check, check->snapshot->nodes[i].name, "", "%s", down);
+        }
     }
 }

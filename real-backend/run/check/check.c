@@ -53,6 +53,11 @@ static char *usual_remedy(const struct check *check)
 
 void check_find(struct check *check, const char *node, const char *remedy, const char *format, ...)
 {
+    const struct real_kind *kind = &real_kinds[check->snapshot->kind];
+    if (!kind->has_cib &&
+        starts_with(*remedy != '\0' ? remedy : wire_text(check->rule->remedy), "crm_")) {
+        remedy = kind->show_services;
+    }
     va_list args;
     va_start(args, format);
     const struct check_finding finding = {.rule = check->rule,
@@ -69,7 +74,9 @@ static bool applies(const struct check *check)
     unsigned traits = check->rule->traits;
     CAU_OWNED char *skipped = xasprintf(",%s,", wire_text(check->request->skip));
     CAU_OWNED char *name = xasprintf(",%s,", check->rule->name);
-    return strstr(skipped, name) == NULL && (!check->quick || (traits & CHECK_QUICK) != 0) &&
+    unsigned foreign = check->snapshot->kind == KIND_PATRONI ? CHECK_WITH_CIB : CHECK_PATRONI;
+    return (traits & foreign) == 0 && strstr(skipped, name) == NULL &&
+           (!check->quick || (traits & CHECK_QUICK) != 0) &&
            (check->snapshot->node_count > 1 || (traits & CHECK_SEVERAL) == 0) &&
            (check->role != NULL || (traits & CHECK_WITH_ROLE) == 0);
 }

@@ -25,6 +25,8 @@ enum check_trait {
     CHECK_OFFLINE = 1u << 8,   /* the configuration answers it */
     CHECK_BY_STATUS = 1u << 9, /* it does if it has a status, and otherwise in part */
     CHECK_IN_PART = 1u << 10,  /* it answers a part of it */
+    CHECK_WITH_CIB = 1u << 11, /* not in a Patroni cluster */
+    CHECK_PATRONI = 1u << 12,  /* only there */
 };
 
 struct check_rule {
@@ -127,17 +129,19 @@ bool check_heard(const struct check *check, uint32_t node);
 const char *check_missing_ticket(const struct check *check, const struct service *service);
 
 /* said.c: the nodes have said what is wrong; or what they have, which should be the same. */
-check_step check_said, check_same_settings, check_same_files, check_same_scripts;
+check_step check_said, check_same_settings, check_same_files, check_same_scripts,
+    check_corosync_key;
 
 /* services.c: the state of the services. */
 check_step check_services_down, check_services_degraded, check_services_unmanaged, check_bans,
-    check_holds;
+    check_banned_copies, check_preferences;
 
 /* drains.c: the guard's verdict on each node. */
 check_step check_qdevice, check_drains, check_drain_waits;
 
-/* preferences.c */
-check_step check_preferences;
+/* patroni.c */
+check_step check_patroni_supported, check_distinct_machines, check_ask_etcd, check_etcd,
+    check_ask_patroni_runs;
 
 /* scripts.c */
 check_step check_ask_scripts;
@@ -146,7 +150,7 @@ check_step check_ask_scripts;
 check_step check_guest_memory;
 
 /* capabilities.c */
-check_step check_ask_capabilities, check_capabilities;
+check_step check_ask_capabilities, check_capabilities, check_links;
 
 /* fencing.c */
 check_step check_ask_devices, check_fencing, check_fence_devices, check_sbd_disks;
@@ -156,7 +160,8 @@ void check_find_unfenced(struct check *check, uint32_t node);
 /* hooks.c: gates and receivers of notices work. */
 check_step check_gates, check_receivers;
 
-/* agents.c: the traps of particular agents. */
+/* agents.c: changed agents, and the traps of particular ones. */
+check_step check_ask_agent_files;
 check_step check_score_only, check_sap_locks, check_unmeasured, check_peer_discovery,
     check_unused_probes, check_ask_units, check_hana_scale_out, check_hana_register,
     check_pgsql_switchover, check_ask_pgsql_lock, check_pgsql_lock, check_dlm, check_tickets;

@@ -107,6 +107,9 @@ char *check_render_json(const struct check *check)
         if (check_is_mandatory(finding->rule)) {
             json_put_bool(&json, "Mandatory", true);
         }
+        if (finding->rule->traits & CHECK_REFUSES) {
+            json_put_bool(&json, "Refuses", true);
+        }
         if (finding->why != CAU_WHY_NONE) {
             json_put_string(&json, "Reason", cau_word_reason(finding->why));
         }
@@ -126,7 +129,7 @@ static int take_role_options(struct run_request *request, struct check *check)
 {
     const struct role_place place = {request, check->cluster, check->answer->contact};
     CAU_AT_END(role_done) struct role role = {0};
-    if (request->clusterless || request->profile != NULL ||
+    if (real_kinds[check->cluster->kind].no_role != NULL || request->profile != NULL ||
         request->setting_count > (request->options.credential != NULL)) {
         return 0;
     }
@@ -167,9 +170,11 @@ static int check_file(struct run_request *request)
 {
     CAPTURE_FILE file = {0};
     struct check check = {.request = request};
-    if (request->clusterless || request->send_notice) {
-        run_say(request, "%s: needs a real cluster, but %s is a saved configuration",
-                request->clusterless ? "--backend local" : "--send-notice", request->cluster);
+    bool has_cib = real_kinds[kind_of_backend(request->backend)].has_cib;
+    if (!has_cib || request->send_notice) {
+        run_say(request, "%s%s: needs a real cluster, but %s is a saved configuration",
+                has_cib ? "--send-notice" : "--backend ", has_cib ? "" : request->backend,
+                request->cluster);
         return CAU_EXIT_USAGE;
     }
     int code = check_read_file(&file, request);

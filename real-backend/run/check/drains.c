@@ -279,7 +279,10 @@ void check_drains(struct check *check)
         bool asked = check->cluster != NULL ? check_heard(check, i)
                                             : !check->offline.for_later && check_covers(check, i) &&
                                                   check->snapshot->nodes[i].facts.member;
-        if (asked && check->told[i].stuck == NULL) {
+        /* The scheduler may find no valid transition around an unmanaged or blocked resource. */
+        bool is_fixed = check->snapshot->nodes[i].facts.role_fixed != 0;
+        if (asked && check->told[i].drained.count == 0 && check->told[i].stuck == NULL &&
+            !is_fixed) {
             check_find(check, check->snapshot->nodes[i].name, "crm_simulate --live-check",
                        "the scheduler did not report where its services would move");
         }

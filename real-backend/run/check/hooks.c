@@ -1,5 +1,6 @@
 /* The rules `gates` and `receivers`: each is tried from this machine, which would coordinate. */
 #include "core/cli/hooks.h"
+#include "core/driver/redact.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/coordinator/gate.h"
 #include "real-backend/coordinator/outside.h"
@@ -22,7 +23,7 @@ struct trial {
 
 static char *error_of(struct real_said said)
 {
-    char *error = said.status == 0 ? NULL : xstrdup(said.why);
+    char *error = said.status == 0 ? NULL : cau_redact(said.why);
     real_said_done(&said);
     return error;
 }
@@ -84,6 +85,18 @@ static char *try_gate(const struct check *check, struct cau_hook gate)
     return gate_test(gate);
 }
 
+/* Returns what is wrong with the hook, or "". The files of a plan are passed on to others, so they
+ * do not get the output of a command, in which a secret could not be recognized. */
+static char *describe_error(const struct trial *trial, struct cau_hook hook, const char *error)
+{
+    if (error != NULL && trial->check->request->for_plan && cau_hook_is_command(hook)) {
+        return xasprintf("%s %s fails; `caucus check` with the same options shows its output",
+                         trial->is_gate ? "gate" : "notify:", hook.name);
+    }
+    return error == NULL || trial->is_gate ? xstrdup(wire_text(error))
+                                           : xasprintf("notify: %s: %s", hook.name, error);
+}
+
 /* In a child. Sends what is wrong, or "". */
 static void run_trial(const void *ctx, int socket)
 {
@@ -91,9 +104,7 @@ static void run_trial(const void *ctx, int socket)
     struct cau_hook hook = cau_hook_of(trial->text);
     CAU_OWNED char *error =
         trial->is_gate ? try_gate(trial->check, hook) : try_receiver(trial->check, hook);
-    CAU_OWNED char *message = error == NULL || trial->is_gate
-                                  ? xstrdup(wire_text(error))
-                                  : xasprintf("notify: %s: %s", hook.name, error);
+    CAU_OWNED char *message = describe_error(trial, hook, error);
     send(socket, message, strlen(message) + 1, MSG_NOSIGNAL);
 }
 

@@ -85,27 +85,34 @@ static bool count_votes(struct capture_file *file)
 
 /* ---- drains ---- */
 
-/* Returns the scheduler's answer to the drain of each node of the run, or NULL for others. */
-static char **predict_drains(const struct capture_file *file, const struct cau_options *options)
+/* Completes file->drains with the scheduler's answer for each node of the run. The answers of a
+ * capture are kept unless it has edited the CIB for them, as it does with the scores of a primary
+ * that leaves, and with the failures of marked nodes. */
+static void predict_drains(const struct capture_file *file, const struct cau_options *options)
 {
     const struct snapshot *snapshot = &file->answer.snapshot;
-    char **drains = xcalloc(snapshot->node_count, sizeof *drains);
+    char **drains = file->drains;
     CAU_OWNED struct node_settle *tries = xcalloc(snapshot->node_count, sizeof *tries);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
-        if (node->facts.kind == CAU_KIND_MEMBER && node->facts.member &&
-            run_takes_part(node, options)) {
+        bool is_drained = node->facts.kind == CAU_KIND_MEMBER && node->facts.member &&
+                          run_takes_part(node, options);
+        if (!is_drained || node->facts.roles_promoted > 0 || *wire_text(snapshot->marks) != '\0') {
+            cau_replace(&drains[i], NULL);
+        }
+        if (is_drained && drains[i] == NULL) {
             tries[i].cib = drains[i] =
                 capture_cib_without(file->cib, (const char *[]){node->name}, 1);
         }
     }
     capture_settle(&(struct capture_scheduler){0}, tries, snapshot->node_count);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        cau_replace(&drains[i], tries[i].answer);
-        tries[i].answer = NULL;
+        if (tries[i].cib != NULL) {
+            cau_replace(&drains[i], tries[i].answer);
+            tries[i].answer = NULL;
+        }
         node_settle_done(&tries[i]);
     }
-    return drains;
 }
 
 struct run_told *check_offline_replies(const struct check *check)
@@ -154,15 +161,11 @@ int check_read_file(struct capture_file *ret, const struct run_request *request)
 
 void check_run_file(struct check *check, struct capture_file *file)
 {
-    char **drains = predict_drains(file, &check->request->options);
+    predict_drains(file, &check->request->options);
     check->answer = &file->answer;
     check->offline = (struct check_offline){
-        .drains = drains, .has_status = file->has_status, .has_votes = count_votes(file)};
+        .drains = file->drains, .has_status = file->has_status, .has_votes = count_votes(file)};
     check_run(check);
-    for (uint32_t i = 0; i < file->answer.snapshot.node_count; i++) {
-        free(drains[i]);
-    }
-    free(drains);
 }
 
 char *check_capture(struct real_answer *answer, struct capture_file *file, char *const *drains)

@@ -5,6 +5,8 @@
 #include "real-backend/coordinator/session_command.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/node/plugin/plugin.h"
+#include "real-backend/run/account/commands.h"
+#include "real-backend/run/account/past.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/check/duplicates.h"
 #include "real-backend/run/drive.h"
@@ -27,6 +29,14 @@ static void ask(struct check *check)
     check_ask(check, check->rule->name, "");
 }
 
+/* Two rules share this probe. */
+static void ask_boot_files(struct check *check)
+{
+    if (!run_pairs_have(&check->probes, "boot-files", "")) {
+        check_ask(check, "boot-files", "");
+    }
+}
+
 /* ---- the cluster ---- */
 
 static char *maintenance_remedy(const struct check *check, const struct snapshot_node *node)
@@ -44,7 +54,7 @@ static void available(struct check *check)
     if (!check->snapshot->observer.quorate) {
         check_find(check, NULL, "corosync-quorumtool -s", "the cluster has no quorum");
     }
-    if (check->snapshot->maintenance) {
+    if (check->snapshot->maintenance && real_kinds[check->snapshot->kind].has_cib) {
         check_find(check, NULL, "crm_attribute --name maintenance-mode --delete",
                    "the cluster is in maintenance mode; end it only when that work is finished");
     }
@@ -60,8 +70,9 @@ static void available(struct check *check)
                        "is blocked by a failed service; make sure that it has stopped before you "
                        "clean it up");
         } else if (check_covers(check, i) && !(facts->member && facts->clean)) {
-            check_find(check, name_of(check, i),
-                       facts->member ? CHECK_SHOW_FAILURES : "systemctl start corosync pacemaker",
+            CAU_OWNED char *start =
+                xasprintf("systemctl start %s", real_kinds[check->snapshot->kind].units);
+            check_find(check, name_of(check, i), facts->member ? CHECK_SHOW_FAILURES : start,
                        "is %s",
                        facts->member ? "unclean" : "offline; find out why before you start it");
         } else if (check_covers(check, i) && facts->maintenance &&
@@ -169,6 +180,20 @@ static void clocks(struct check *check)
     }
 }
 
+/* Returns the options for the advice on marks: those of the check, unless that would leave the plan
+ * of the last update. A run's own check keeps what the administrator has chosen for that run. */
+static cJSON *choose_advice_options(const struct check *check, const struct run_request *request)
+{
+    cJSON *stored = check->cluster != NULL && !check->quick
+                        ? past_fetch_options(request, check->cluster, check->answer, check->told)
+                        : NULL;
+    if (json_get(stored, "Plan") != NULL) {
+        return stored;
+    }
+    cJSON_Delete(stored);
+    return run_advice_options(request);
+}
+
 static void check_marks(struct check *check)
 {
     MARKS marks = {0};
@@ -179,11 +204,12 @@ static void check_marks(struct check *check)
     }
     struct run_request request = *check->request;
     request.cluster = check_cluster(check);
+    JSON_OWNED *options = marks.count > 0 ? choose_advice_options(check, &request) : NULL;
     for (uint32_t i = 0; i < marks.count; i++) {
         const struct mark *mark = &marks.list[i];
         CAU_OWNED char *description = mark_describe(&marks, mark);
-        CAU_OWNED char *advice = mark_advise(&marks, mark, &request);
-        CAU_OWNED char *command = mark_next_command(&marks, mark, &request);
+        CAU_OWNED char *advice = mark_advise(&marks, mark, &request, options);
+        CAU_OWNED char *command = mark_next_command(&marks, mark, &request, options);
         check_find(check, NULL, command, "%s %s. Next: %s; " MARKS_OVERRIDE, mark->node,
                    description, advice);
     }
@@ -259,6 +285,21 @@ static void ask_sources(struct check *check)
             streq(name, "apt") || streq(name, "dnf") || streq(name, "zypper") ? name : manager;
     }
     check_ask(check, "sources", manager);
+}
+
+static void ask_room(struct check *check)
+{
+    const struct cau_options *options = &check->request->options;
+    const char *removes = "";
+    for (uint32_t i = 0; i < options->plugin_argument_count; i++) {
+        const struct cau_table *table = &options->plugin_arguments[i];
+        for (uint32_t k = 0; k < table->count; k++) {
+            if (strcasecmp(table->pairs[k].name, "RemoveOldKernels") == 0) {
+                removes = table->pairs[k].value;
+            }
+        }
+    }
+    check_ask(check, "room", removes);
 }
 
 static bool all_nodes_report(const struct check *check, const struct wire_pair *note)
@@ -366,7 +407,7 @@ const struct check_rule check_rules[] = {
     /* Neither dpkg nor rpm has an unfinished package. */
     {"packages", CHECK_ERROR, ask, check_said, NULL},
     /* Corosync and Pacemaker start at boot, or from an enabled timer. */
-    {"services", CHECK_WARNING, NULL, services, NULL},
+    {"services", CHECK_WITH_CIB | CHECK_WARNING, NULL, services, NULL},
     /* No timer of unattended-upgrades, dnf-automatic, os-update or transactional-update installs
      * updates. Cron jobs and your own timers are not detected. */
     {"auto-updates", CHECK_ERROR | CHECK_QUICK, ask, check_said, NULL},
@@ -376,7 +417,7 @@ const struct check_rule check_rules[] = {
      * capital letter) is shown as a checksum. */
     {"sources", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask_sources, check_same_settings,
      NULL},
-    /* `reboot.target` is not masked, and no program inhibits a shutdown. */
+    /* `reboot.target` is not masked, no program inhibits a shutdown, and none is scheduled. */
     {"restart", CHECK_WARNING | CHECK_QUICK, ask, check_said, NULL},
     /* The package managers of all nodes use the same proxy, or none. */
     {"proxy", CHECK_WARNING | CHECK_SEVERAL, ask, check_same_settings, NULL},
@@ -408,12 +449,16 @@ const struct check_rule check_rules[] = {
      check_same_scripts, NULL},
     /* Every option can take effect. For example, `warn_after` is less than `stop_after`. */
     {"unused-options", CHECK_WARNING | CHECK_OFFLINE, NULL, options_work, NULL},
-    /* `/boot` has space for one more kernel, and `/usr` and `/var` have 500 MiB free. */
-    {"room", CHECK_WARNING, ask, check_said, NULL},
-    /* Each node [could come back](NODES.md#before-a-restart) from a restart: its `corosync.conf`
-     * has the quorum settings and nodes that Corosync runs with, and `/etc/fstab` would not stop
-     * the boot. A run does not restart a node that fails this. */
-    {"boot-files", CHECK_ERROR | CHECK_QUICK, ask, check_said, NULL},
+    /* `/boot` has space for one more kernel once the [old kernels](PACKAGES.md#old-kernels) are
+       removed, and `/usr` and `/var` have 500 MiB free. */
+    {"room", CHECK_WARNING, ask_room, check_said, NULL},
+    /* Each node [could come back](NODES.md#before-a-restart) from a restart: Corosync accepts its
+     * `corosync.conf`, that file and the key agree with the running cluster, and `/etc/fstab` would
+     * not stop the boot. A run does not restart a node whose own files fail this. */
+    {"boot-files", CHECK_ERROR | CHECK_QUICK, ask_boot_files, check_said, NULL},
+    /* All nodes have the same Corosync key on their disks. Only checksums leave the nodes. */
+    {"corosync-key", CHECK_WITH_CIB | CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_SEVERAL,
+     ask_boot_files, check_corosync_key, NULL},
     /* `/var/lib/caucus` can be written on every node, and on this machine if it keeps the runs. */
     {"writable", CHECK_ERROR | CHECK_QUICK, ask, writable, NULL},
     /* Only root can change the packages that are kept for a rollback. */
@@ -422,24 +467,28 @@ const struct check_rule check_rules[] = {
      * responds. No node is really fenced; to prove a device, drain a node and use `stonith_admin
      * --reboot NODE`. SBD without a disk is assumed to work. At the start of a run, Caucus checks
      * only that fencing is enabled. */
-    {"fencing", CHECK_ERROR | CHECK_QUICK | CHECK_SEVERAL | CHECK_IN_PART, check_ask_devices,
-     check_fencing, CHECK_SHOW_FAILURES},
+    {"fencing", CHECK_WITH_CIB | CHECK_ERROR | CHECK_QUICK | CHECK_SEVERAL | CHECK_IN_PART,
+     check_ask_devices, check_fencing, CHECK_SHOW_FAILURES},
     /* Not all fencing devices have failed, or SBD can fence by its watchdog. */
-    {"fence-devices", CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_SEVERAL | CHECK_BY_STATUS,
+    {"fence-devices",
+     CHECK_WITH_CIB | CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_SEVERAL | CHECK_BY_STATUS,
      NULL, check_fence_devices, CHECK_SHOW_FAILURES},
     /* Each node can be fenced while it has no power. A management board such as IPMI cannot do
      * that, and the cluster then recovers nothing until a person confirms the fencing. */
-    {"fence-power", CHECK_NOTE | CHECK_SEVERAL | CHECK_OFFLINE, NULL, check_fence_power,
-     "stonith_admin --list-installed"},
+    {"fence-power", CHECK_WITH_CIB | CHECK_NOTE | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
+     check_fence_power, "stonith_admin --list-installed"},
     /* In a pair with `two_node`, a delay decides which node wins a race to fence the other. */
-    {"fence-race", CHECK_WARNING | CHECK_SEVERAL | CHECK_OFFLINE, NULL, check_fence_race,
-     "stonith_admin --list-registered"},
+    {"fence-race", CHECK_WITH_CIB | CHECK_WARNING | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
+     check_fence_race, "stonith_admin --list-registered"},
     /* Every member, even an excluded one, can read a majority of its SBD disks. */
-    {"sbd-disks", CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY, NULL,
-     check_sbd_disks, "journalctl -e -u sbd"},
+    {"sbd-disks", CHECK_WITH_CIB | CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY,
+     NULL, check_sbd_disks, "journalctl -e -u sbd"},
     /* If there is a QDevice, it votes on every member. */
-    {"qdevice", CHECK_WARNING | CHECK_QUICK, NULL, check_qdevice,
+    {"qdevice", CHECK_WITH_CIB | CHECK_WARNING | CHECK_QUICK, NULL, check_qdevice,
      "systemctl status corosync-qdevice; corosync-qdevice-tool -s"},
+    /* Each Corosync link of a node connects to all the nodes that its other links reach. */
+    {"links", CHECK_WITH_CIB | CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask, check_links,
+     "corosync-cfgtool -s"},
     /* Quorum and the service guard allow each node's drain, with these options. */
     {"drains", CHECK_ERROR | CHECK_SEVERAL | CHECK_IN_PART, NULL, check_drains,
      "crm_simulate --live-check --show-scores"},
@@ -448,10 +497,15 @@ const struct check_rule check_rules[] = {
      "crm_mon --one-shot --inactive --show-node-attributes"},
     /* After each drain, the guests fit into the memory of the remaining hosts. Both must declare it
        as the utilization `hv_memory`, `host_memory` or `memory`. */
-    {"guest-memory", CHECK_WARNING | CHECK_SEVERAL | CHECK_OFFLINE, NULL, check_guest_memory,
-     "crm_simulate --live-check --show-utilization"},
+    {"guest-memory", CHECK_WITH_CIB | CHECK_WARNING | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
+     check_guest_memory, "crm_simulate --live-check --show-utilization"},
     /* No systemd unit that Pacemaker manages also starts at boot. */
-    {"managed-units", CHECK_WARNING | CHECK_QUICK, check_ask_units, check_said, NULL},
+    {"managed-units", CHECK_WITH_CIB | CHECK_WARNING | CHECK_QUICK, check_ask_units, check_said,
+     NULL},
+    /* The resource and fence agents that the cluster uses, and the libraries of their providers,
+     * are [as their packages installed them](PACKAGES.md#changed-agents). */
+    {"changed-agents", CHECK_WITH_CIB | CHECK_WARNING | CHECK_QUICK, check_ask_agent_files,
+     check_said, NULL},
     /* Each node's clock is within 10 seconds of this machine's. If all nodes are reported, suspect
      * this machine's clock. */
     {"clocks", CHECK_WARNING, NULL, clocks, "timedatectl set-ntp true"},
@@ -463,29 +517,30 @@ const struct check_rule check_rules[] = {
     {"degraded", CHECK_WARNING | CHECK_QUICK | CHECK_IN_PART, NULL, check_services_degraded,
      "crm_mon --one-shot --inactive --show-node-attributes"},
     /* No node has an unmanaged or blocked resource. A run would refuse to drain such a node. */
-    {"unmanaged", CHECK_ERROR | CHECK_SEVERAL | CHECK_BY_STATUS, NULL, check_services_unmanaged,
-     NULL},
-    /* No location constraint [outweighs a hold](GUARD.md#holds), and so would promote a returning
-     * replica that is still behind. */
-    {"preferences", CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
-     check_preferences, NULL},
+    {"unmanaged", CHECK_WITH_CIB | CHECK_ERROR | CHECK_SEVERAL | CHECK_BY_STATUS, NULL,
+     check_services_unmanaged, NULL},
+    /* No `cli-prefer` constraint may promote a returning replica [in a bundle](GUARD.md#bans) while
+     * it is still behind. */
+    {"preferences", CHECK_WITH_CIB | CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL | CHECK_OFFLINE,
+     NULL, check_preferences, NULL},
     /* No `cli-ban` or `cli-prefer` constraint from moving or banning a service is in effect. */
-    {"bans", CHECK_WARNING | CHECK_QUICK | CHECK_OFFLINE, NULL, check_bans, NULL},
+    {"bans", CHECK_WITH_CIB | CHECK_WARNING | CHECK_QUICK | CHECK_OFFLINE, NULL, check_bans, NULL},
     /* No node is [marked](BAD-UPDATE.md). */
     {"marks", CHECK_WARNING | CHECK_OFFLINE, NULL, check_marks, "caucus status CLUSTER"},
-    /* No earlier run has left a hold on a primary. */
-    {"holds", CHECK_WARNING | CHECK_QUICK | CHECK_IN_PART, NULL, check_holds,
+    /* No copy of a database is [banned from promotion](GUARD.md#bans). */
+    {"holds", CHECK_WARNING | CHECK_QUICK | CHECK_IN_PART, NULL, check_banned_copies,
      "caucus status CLUSTER"},
     /* Each service with several instances is measured, proven by its agent, or keeps no data. */
-    {"score-only", CHECK_NOTE | CHECK_QUICK | CHECK_RISK | CHECK_SEVERAL, NULL, check_score_only,
-     NULL},
+    {"score-only", CHECK_WITH_CIB | CHECK_NOTE | CHECK_QUICK | CHECK_RISK | CHECK_SEVERAL, NULL,
+     check_score_only, NULL},
     /* The databases that Caucus knows can be measured here. */
     {"unmeasured", CHECK_WARNING | CHECK_QUICK | CHECK_RISK | CHECK_SEVERAL, NULL, check_unmeasured,
      NULL},
     /* Under the agent `rabbitmq-cluster`, each running broker reports a
      * [peer discovery](SERVICES.md#rabbitmq) that lists the others. */
-    {"peer-discovery", CHECK_WARNING | CHECK_QUICK | CHECK_RISK | CHECK_SEVERAL, NULL,
-     check_peer_discovery, "rabbitmqctl eval 'rabbit_peer_discovery:discover_cluster_nodes().'"},
+    {"peer-discovery", CHECK_WITH_CIB | CHECK_WARNING | CHECK_QUICK | CHECK_RISK | CHECK_SEVERAL,
+     NULL, check_peer_discovery,
+     "rabbitmqctl eval 'rabbit_peer_discovery:discover_cluster_nodes().'"},
     /* Each replica probe is named after a clone or bundle. */
     {"unused-probes", CHECK_WARNING | CHECK_QUICK, NULL, check_unused_probes,
      "crm_resource --list"},
@@ -494,37 +549,57 @@ const struct check_rule check_rules[] = {
     {"capabilities", CHECK_NOTE | CHECK_QUICK | CHECK_RISK | CHECK_SEVERAL, check_ask_capabilities,
      check_capabilities, CHECK_SHOW_FAILURES},
     /* No node of the run is one of several in a site of SAP HANA. */
-    {"hana-scale-out", CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY | CHECK_OFFLINE,
+    {"hana-scale-out",
+     CHECK_WITH_CIB | CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY | CHECK_OFFLINE,
      NULL, check_hana_scale_out, "crm_mon --one-shot --show-node-attributes"},
     /* No SAP ASCS relies on an ERS, whose copy of the locks Caucus cannot measure. */
-    {"sap-locks", CHECK_NOTE | CHECK_QUICK | CHECK_RISK | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
+    {"sap-locks",
+     CHECK_WITH_CIB | CHECK_NOTE | CHECK_QUICK | CHECK_RISK | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
      check_sap_locks, NULL},
     /* SAP HANA has `AUTOMATED_REGISTER=true`, so that a former primary becomes a replica. */
-    {"hana-register", CHECK_NOTE | CHECK_QUICK | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
-     check_hana_register, NULL},
+    {"hana-register", CHECK_WITH_CIB | CHECK_NOTE | CHECK_QUICK | CHECK_SEVERAL | CHECK_OFFLINE,
+     NULL, check_hana_register, NULL},
     /* No promotable resource uses the agent `pgsql`, whose former primary does not start again
      * without help. */
-    {"pgsql-switchover", CHECK_NOTE | CHECK_QUICK | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
-     check_pgsql_switchover, NULL},
+    {"pgsql-switchover", CHECK_WITH_CIB | CHECK_NOTE | CHECK_QUICK | CHECK_SEVERAL | CHECK_OFFLINE,
+     NULL, check_pgsql_switchover, NULL},
     /* The file `PGSQL.lock` of the agent `pgsql` exists only on the primary. */
-    {"pgsql-lock", CHECK_WARNING, check_ask_pgsql_lock, check_pgsql_lock, NULL},
+    {"pgsql-lock", CHECK_WITH_CIB | CHECK_WARNING, check_ask_pgsql_lock, check_pgsql_lock, NULL},
     /* `force_pause_no_drain` is not used where dlm runs, because the node would be fenced. */
-    {"dlm", CHECK_ERROR | CHECK_QUICK | CHECK_SEVERAL | CHECK_OFFLINE, NULL, check_dlm,
-     "caucus policy explain force_pause_no_drain"},
+    {"dlm", CHECK_WITH_CIB | CHECK_ERROR | CHECK_QUICK | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
+     check_dlm, "caucus policy explain force_pause_no_drain"},
     /* No service depends on a ticket. Each site of a booth cluster has its own lock, and cannot
      * test the services whose ticket it does not hold. */
-    {"tickets", CHECK_NOTE | CHECK_QUICK | CHECK_BY_STATUS, NULL, check_tickets,
+    {"tickets", CHECK_WITH_CIB | CHECK_NOTE | CHECK_QUICK | CHECK_BY_STATUS, NULL, check_tickets,
      "caucus lock take OTHER-SITE -- caucus run CLUSTER"},
     /* No attribute that Caucus writes is defined twice for a node or the self-updating role.
      * `caucus recover` merges duplicates and keeps the value that is in effect. */
-    {"duplicates", CHECK_WARNING | CHECK_QUICK | CHECK_OFFLINE, NULL, check_duplicates,
-     "caucus recover CLUSTER"},
+    {"duplicates", CHECK_WITH_CIB | CHECK_WARNING | CHECK_QUICK | CHECK_OFFLINE, NULL,
+     check_duplicates, "caucus recover CLUSTER"},
     /* Every template, resource and `id-ref` that a resource or constraint names exists. Only a file
        that was edited by hand can fail this. */
-    {"references", CHECK_ERROR | CHECK_OFFLINE, NULL, references, NULL},
+    {"references", CHECK_WITH_CIB | CHECK_ERROR | CHECK_OFFLINE, NULL, references, NULL},
     /* The CIB, including its status, is smaller than 48 MiB. Caucus reads at most 64 MiB. */
-    {"cib-size", CHECK_WARNING | CHECK_QUICK | CHECK_BY_STATUS, NULL, cib_size,
+    {"cib-size", CHECK_WITH_CIB | CHECK_WARNING | CHECK_QUICK | CHECK_BY_STATUS, NULL, cib_size,
      "cibadmin --query | wc -c"},
+    /* The Patroni cluster is not paused and is no standby cluster. Its members run version 3 or
+     * later, and replicate from the primary. `force_pause_no_drain` is not used. */
+    {"patroni", CHECK_PATRONI | CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY, NULL,
+     check_patroni_supported, NULL},
+    /* Patroni can read its configuration on each of its nodes, and `etcdctl` is installed there. */
+    {"patroni-setup", CHECK_PATRONI | CHECK_ERROR | CHECK_QUICK, ask, check_said,
+     "systemctl status 'patroni*'"},
+    /* Patroni runs on each node that has a configuration for it, unless a run has drained the node.
+     */
+    {"patroni-runs", CHECK_PATRONI | CHECK_WARNING | CHECK_QUICK, check_ask_patroni_runs,
+     check_said, NULL},
+    /* Each member of a Patroni cluster's etcd answers, and `etcd.service` is not disabled. */
+    {"etcd", CHECK_PATRONI | CHECK_ERROR | CHECK_QUICK, check_ask_etcd, check_etcd,
+     "systemctl status etcd"},
+    /* No two nodes of a Patroni cluster are the same machine. */
+    {"distinct-machines",
+     CHECK_PATRONI | CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY, ask,
+     check_distinct_machines, "etcdctl member list"},
     /* Each health check (gate) responds within a minute. A command is run with `CAUCUS_GATE=check`
      * and an empty `CAUCUS_RUN`. "Not now" and firing alerts are accepted. The gates of the
      * self-updating role are tested only by `caucus check local` on a node. */

@@ -128,6 +128,42 @@ void check_same_files(struct check *check)
     compare(check, true);
 }
 
+/* ---- Corosync's key ---- */
+
+/* Returns the checksum of the node's key, or NULL if it has reported none. */
+static const char *key_checksum(const struct check *check, uint32_t node)
+{
+    return next_named(check, node, "corosync-key", &(uint32_t){0});
+}
+
+void check_corosync_key(struct check *check)
+{
+    uint32_t model = 0, most = 0;
+    EACH_NODE(i)
+    {
+        uint32_t alike = 0;
+        EACH_NODE(k)
+        {
+            alike += key_checksum(check, i) != NULL &&
+                     streq(key_checksum(check, i), key_checksum(check, k));
+        }
+        if (alike > most) {
+            most = alike;
+            model = i;
+        }
+    }
+    EACH_NODE(i)
+    {
+        const char *checksum = key_checksum(check, i);
+        if (checksum != NULL && !streq(checksum, key_checksum(check, model))) {
+            check_find(check, check->snapshot->nodes[i].name, "ls -l /etc/corosync",
+                       "has another Corosync key on its disk than %s, so one of them could not "
+                       "rejoin after a restart",
+                       check->snapshot->nodes[model].name);
+        }
+    }
+}
+
 /* ---- the user's probes ---- */
 
 /* Does the node run a service that the probe is for, or would it after another node's drain? */

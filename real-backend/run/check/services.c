@@ -1,5 +1,5 @@
 /* The rules about the state of the services: down, degraded, unmanaged, banned. */
-#include "real-backend/coordinator/guard_hold.h"
+#include "core/services/agents.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/run/check/check.h"
 
@@ -27,8 +27,9 @@ static void find_failed(struct check *check, const struct service *service, cons
     }
     CAU_OWNED char *cleanup = check_command("crm_resource --cleanup --resource", service->parent);
     check_find(check, NULL, service->promotable ? CHECK_SHOW_FAILURES : cleanup,
-               "the service %s %s: its start%s has failed on %s; fix the cause before a cleanup",
-               service->name, state, service->promotable ? " or promotion" : "", failures.data);
+               "the service %s %s: its start%s has failed on %s; fix the cause%s", service->name,
+               state, service->promotable ? " or promotion" : "", failures.data,
+               real_kinds[check->snapshot->kind].has_cib ? " before a cleanup" : "");
 }
 
 /* ---- down ---- */
@@ -298,6 +299,34 @@ static bool is_lasting_preference(const struct cib_constraint *location)
            location->rule == NULL;
 }
 
+/* Pacemaker ignores a ban of promotion in a bundle [SPEC 9.24]. */
+void check_preferences(struct check *check)
+{
+    const struct services *services = &check->snapshot->services;
+    for (uint32_t i = 0; i < services->count; i++) {
+        if (!(services->list[i].protection & CAU_PROTECT_BUNDLE)) {
+            continue;
+        }
+        CAU_OWNED uint8_t *dependents = xcalloc(services->count, sizeof *dependents);
+        guard_mark_with_dependents(services, i, dependents, GUARD_FOLLOWER);
+        CIB_EACH(at, check->cib->constraints)
+        {
+            bool draws_primary = false;
+            for (uint32_t k = 0; is_lasting_preference(at) && k < services->count; k++) {
+                draws_primary |=
+                    dependents[k] && service_is_named(&services->list[k], at->resource);
+            }
+            if (draws_primary) {
+                CAU_OWNED char *remedy = check_clear_command(at);
+                check_find(check, at->node, remedy,
+                           "the constraint %s may move the primary of %s here as soon as this node "
+                           "returns, even if its replica is behind; remove it",
+                           at->id, services->list[i].name);
+            }
+        }
+    }
+}
+
 static bool is_remedy_given(const struct check *check, const char *remedy)
 {
     for (uint32_t i = 0; i < check->finding_count; i++) {
@@ -330,29 +359,15 @@ void check_bans(struct check *check)
     }
 }
 
-void check_holds(struct check *check)
+void check_banned_copies(struct check *check)
 {
-    const struct holds *holds = &check->snapshot->holds;
-    for (uint32_t i = 0; check->snapshot->lock.phase == CAU_LOCK_FREE && i < holds->count; i++) {
-        const struct hold *hold = &holds->list[i];
-        CAU_OWNED char *message = hold_describe(hold, &check->snapshot->services, run_now());
-        CAU_OWNED char *removal = hold_removal(hold);
-        if (guard_hold_is_obsolete(&check->guard.guard, hold) &&
-            !hold_replica_is_primary(hold, &check->snapshot->services)) {
-            check_find(check, NULL, removal,
-                       "the hold on the primary of %s is no longer needed for the replica on %s; "
-                       "a run removes it",
-                       hold->service, hold->replica);
-        } else {
-            check_find(check, NULL, "", "%s", message);
-        }
-    }
-    for (uint32_t i = 0; i < holds->ban_count; i++) {
-        const struct ban *ban = &holds->bans[i];
+    const struct bans *bans = &check->snapshot->bans;
+    for (uint32_t i = 0; i < bans->count; i++) {
+        const struct ban *ban = &bans->list[i];
         if (cau_ban_is_in_force((uint8_t)ban->kind)) {
             check_find(check, NULL, "",
-                       "the outdated copy of %s on %s is banned; a run lifts the ban once there is "
-                       "a primary",
+                       "the copy of %s on %s cannot take over: it is banned from promotion until a "
+                       "run finds it in sync",
                        ban->service, ban->node);
         }
     }

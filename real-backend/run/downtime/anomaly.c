@@ -17,15 +17,10 @@ static bool has_new_copy(const char *host, const struct operations *before,
 }
 
 /* A failback returns the primary to a former host, and only after the replica has caught up. */
-static bool is_failback(const struct anomaly_watch *watch, const struct holds *holds,
+static bool is_failback(const struct anomaly_watch *watch, const struct bans *bans,
                         const struct service *service, const char *host)
 {
-    for (uint32_t i = 0; i < holds->count; i++) {
-        if (streq(holds->list[i].service, service->name) && streq(holds->list[i].replica, host)) {
-            return false;
-        }
-    }
-    return strv_contains(&watch->hosts, host);
+    return bans_find(bans, service->name, host) == NULL && strv_contains(&watch->hosts, host);
 }
 
 void anomaly_watch_update(struct anomaly_watch *watch, const struct snapshot *snapshot,
@@ -41,7 +36,7 @@ void anomaly_watch_update(struct anomaly_watch *watch, const struct snapshot *sn
     }
     watch->promoted = service->promotable && watch->host != NULL && host != NULL &&
                       !streq(host, watch->host) &&
-                      !is_failback(watch, &snapshot->holds, service, host);
+                      !is_failback(watch, &snapshot->bans, service, host);
     if (host != NULL) {
         strv_add_once(&watch->hosts, host);
         cau_replace(&watch->host,

@@ -28,7 +28,8 @@ static char *read_log(struct run *run)
     return run_live_text(&run->live, CAU_SERVICES_FILE);
 }
 
-static void load(struct run *run)
+/* Returns whether an earlier process has written to the log. */
+static bool load(struct run *run)
 {
     struct service_tracker *tracker = &run->downtime.tracker;
     CAU_OWNED char *text = read_log(run);
@@ -38,6 +39,7 @@ static void load(struct run *run)
     tracker->may_stop = may_stop;
     run->downtime.loaded = true;
     service_tracker_load(tracker, wire_text(text));
+    return *wire_text(text) != '\0';
 }
 
 /* Logs and records the moves that Pacemaker made by itself. Returns 0 or -errno. */
@@ -48,29 +50,10 @@ static int report_moves(struct run *run, const struct snapshot *snapshot)
     failback_watch_update(&run->downtime.failback, &messages, snapshot);
     for (uint32_t i = 0; i < messages.count && rc == 0; i++) {
         run_say(run->request, "note: %s", messages.list[i]);
-        rc = cau_service_note_write(&run->live.services.sink, run_now(), messages.list[i]);
+        rc = cau_service_note_write(&run->live.services.sink, run_now(), CAU_SERVICE_MOVED,
+                                    messages.list[i]);
     }
     return rc;
-}
-
-/* Records the holds whenever they change, for the report's notes. Returns 0 or -errno. */
-static int record_holds(struct run *run, const struct snapshot *snapshot)
-{
-    const struct holds *holds = &snapshot->holds;
-    struct strv *recorded = &run->downtime.tracker.holds;
-    STRV messages = {0};
-    bool changed = holds->count != recorded->count;
-    for (uint32_t i = 0; i < holds->count; i++) {
-        CAU_OWNED char *message = hold_describe(&holds->list[i], &snapshot->services, run_now());
-        strv_add(&messages, message);
-        changed |= !strv_contains(recorded, message);
-    }
-    if (!changed) {
-        return 0;
-    }
-    strv_clear(recorded);
-    strv_add_all(recorded, &messages);
-    return cau_service_holds_write(&run->live.services.sink, run_now(), recorded);
 }
 
 void run_downtime_look(void *ctx, const struct guard *guard, cau_msec seen_at)
@@ -83,20 +66,22 @@ void run_downtime_look(void *ctx, const struct guard *guard, cau_msec seen_at)
         return;
     }
     bool first = !downtime->loaded;
-    if (first) {
-        load(run);
+    int rc = 0;
+    if (first && load(run) && guard->snapshot->kind == KIND_PATRONI) {
+        rc = cau_service_note_write(&run->live.services.sink, run_now(), CAU_DOWNTIME_UNKNOWN,
+                                    "Patroni keeps no record of outages, so the report lacks those "
+                                    "that began and ended while no coordinator was running.");
     }
     cau_msec noticed_at;
     real_backend_votes_at(run->backend, &downtime->tracker.regrouped_at, &noticed_at);
     downtime->tracker.storage_degraded = real_backend_storage_degraded(run->backend);
     off_t size = ftello(file);
-    int rc = service_tracker_update(&downtime->tracker, guard, seen_at, run_now());
+    if (rc == 0) {
+        rc = service_tracker_update(&downtime->tracker, guard, seen_at, run_now());
+    }
     if (rc == 0 && run->plan.policy.failback == CAU_FAILBACK_NONE &&
         seen_at == downtime->tracker.seen_at) {
         rc = report_moves(run, guard->snapshot);
-    }
-    if (rc == 0 && seen_at == downtime->tracker.seen_at) {
-        rc = record_holds(run, guard->snapshot);
     }
     if (rc == 0) {
         rc = run->live.services.sink.sync(&run->live.services.sink);

@@ -4,13 +4,15 @@
 #include "core/driver/report/downtime.h"
 #include "core/util/owned.h"
 #include "real-backend/capture/config/recovery.h"
+#include "real-backend/coordinator/kind.h"
 #include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/run/downtime/anomaly.h"
 
-#define UNKNOWN          INT64_MIN
-#define ROUNDING_MS      1000 /* operations begin at whole seconds */
-#define MISSED_DEMOTE_MS 4000 /* a longer one would have been seen while it was pending */
+#define UNKNOWN              INT64_MIN
+#define ROUNDING_MS          1000 /* operations begin at whole seconds */
+#define BETWEEN_SNAPSHOTS_MS 500  /* a change is seen about this late, without a CIB */
+#define MISSED_DEMOTE_MS     4000 /* a longer one would have been seen while it was pending */
 
 /* An instance that serves clients: a running one or, of a promotable service, a promoted one. */
 struct server {
@@ -135,7 +137,8 @@ static struct servers find_servers(struct update *update, uint32_t *ret_spares)
         const struct service_instance *instance = &service->instances[i];
         const struct operation *last = operations_last(&update->operations, instance->node);
         bool demoting = last != NULL && last->pending && last->kind == CIB_DEMOTE;
-        if (instance->role == SERVICE_INACTIVE || demoting || !is_member(update, instance->host)) {
+        if (instance->role == SERVICE_INACTIVE || instance->is_silent || demoting ||
+            !is_member(update, instance->host)) {
             continue;
         }
         if (update->by_promotion && instance->role != SERVICE_PROMOTED) {
@@ -407,6 +410,21 @@ static void write_outage(struct update *update, struct servers *now)
                 left.failed || follows_failed_migration(update));
 }
 
+/* The same as write_outage() where no operations are on record, and only the snapshots tell. A
+ * switchover between two of them was shorter than the time between them. */
+static void write_observed_outage(struct update *update, const struct servers *now)
+{
+    const struct servers *before = &update->tracked->servers;
+    if (before->count == 0 || servers_have(now, before->list->node)) {
+        return;
+    }
+    const struct snapshot_node *node = snapshot_find_node(update->snapshot, before->list->host);
+    bool is_planned = update->snapshot->patroni.is_switching ||
+                      (node != NULL && node->facts.standby == CAU_STANDBY_OURS);
+    write_state(update, CAU_SERVICE_DOWN, update->seen_at - BETWEEN_SNAPSHOTS_MS,
+                before->list->host, !is_planned);
+}
+
 static void update_service(struct update *update)
 {
     struct tracked_service *tracked = update->tracked;
@@ -418,8 +436,10 @@ static void update_service(struct update *update)
     if (addressed != NULL) {
         tracked->address_of = xstrdup(addressed->name);
     }
-    if (tracked->state >= CAU_SERVICE_UP) {
+    if (tracked->state >= CAU_SERVICE_UP && real_kinds[update->snapshot->kind].has_cib) {
         write_outage(update, &now);
+    } else if (tracked->state >= CAU_SERVICE_UP) {
+        write_observed_outage(update, &now);
     }
     if (tracked->state == CAU_SERVICE_DOWN && !tracked->failed &&
         find_failure(update, NULL) != NULL) {
@@ -475,7 +495,6 @@ void service_tracker_load(struct service_tracker *tracker, const char *text)
     CAU_AT_END(cau_service_log_clear) struct cau_service_log log = {0};
     cau_service_log_parse(&log, text);
     service_tracker_clear(tracker);
-    strv_add_all(&tracker->holds, &log.holds);
     for (size_t i = 0; i < log.count; i++) {
         const struct cau_service_change *change = &log.changes[i];
         if (change->operation != NULL || change->via != NULL) {
@@ -542,7 +561,7 @@ int service_tracker_update(struct service_tracker *tracker, const struct guard *
 {
     const struct snapshot *snapshot = guard->snapshot;
     if (seen_at < tracker->seen_at || (snapshot->services.count == 0 && tracker->count == 0) ||
-        !snapshot->cib.configured) {
+        (real_kinds[snapshot->kind].has_cib && !snapshot->cib.configured)) {
         return 0;
     }
     struct operations operations = operations_list(&snapshot->cib, &snapshot->services);
@@ -567,7 +586,6 @@ void service_tracker_clear(struct service_tracker *tracker)
         anomaly_watch_clear(&tracker->services[i].anomalies);
     }
     free(tracker->services);
-    strv_clear(&tracker->holds);
     operations_clear(&tracker->operations);
     tracker->services = NULL;
     tracker->count = 0;

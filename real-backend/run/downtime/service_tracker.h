@@ -24,7 +24,6 @@ struct service_tracker {
     bool storage_degraded;
     struct tracked_service *services;
     size_t count;
-    struct strv holds;            /* as last recorded */
     struct operations operations; /* of the last snapshot */
     cau_msec seen_at;             /* of the last snapshot; 0: there was none */
 };

@@ -1,5 +1,6 @@
-/* Runs `caucus status` for each cluster. The children write into files in memory, so none of them
- * waits for a reader. */
+/* Runs a command for each cluster. The children write into files in memory, so none of them waits
+ * for a reader. */
+#include "core/cli/run_count.h"
 #include "core/driver/exit.h"
 #include "core/driver/password.h"
 #include "core/util/file.h"
@@ -35,11 +36,13 @@ int fleet_check_nodes(const struct run_request *request, const struct snapshot *
     return code;
 }
 
-static struct strv make_command(const struct run_request *request, const char *address)
+static struct strv make_command(const struct run_request *request, const struct strv *command,
+                                const char *address)
 {
     const struct cau_options *options = &request->options;
     struct strv argv = {0};
-    strv_split(&argv, "status --format=json " FLEET_CHILD_FLAG, " ");
+    strv_add_all(&argv, command);
+    strv_add(&argv, FLEET_CHILD_FLAG);
     strv_add(&argv, address);
     if (options->credential != NULL) {
         strv_addf(&argv, "--credential=%s", options->credential);
@@ -47,8 +50,8 @@ static struct strv make_command(const struct run_request *request, const char *a
     if (request->versions) {
         strv_add(&argv, "--versions");
     }
-    if (request->clusterless) {
-        strv_add(&argv, "--backend=local");
+    if (request->backend != NULL) {
+        strv_addf(&argv, "--backend=%s", request->backend);
     }
     for (uint32_t i = 0; i < options->receiver_count; i++) {
         strv_addf(&argv, "--notify=%s", options->receivers[i]);
@@ -97,8 +100,9 @@ static void finish_child(struct child *child, int result, const char *captured,
     STRV lines = {0};
     strv_split(&lines, wire_text(errors), "\n");
     for (uint32_t i = 0; i < lines.count; i++) {
-        const char *message = skip_prefix(lines.list[i], "caucus status: ");
-        strv_add(&row->notes, message != NULL ? message : lines.list[i]);
+        const char *colon =
+            starts_with(lines.list[i], "caucus ") ? strstr(lines.list[i], ": ") : NULL;
+        strv_add(&row->notes, colon != NULL ? colon + 2 : lines.list[i]);
     }
     row->status = cJSON_Parse(captured != NULL ? captured : output);
     row->code = result;
@@ -117,10 +121,10 @@ static void finish_child(struct child *child, int result, const char *captured,
 
 /* ---- side by side ---- */
 
-static bool start_child(const struct run_request *request, struct child *child,
-                        struct fleet_row *row)
+static bool start_child(const struct run_request *request, const struct strv *command,
+                        struct child *child, struct fleet_row *row)
 {
-    STRV argv = make_command(request, row->address);
+    STRV argv = make_command(request, command, row->address);
     int rc = open_files(child);
     const struct process process = describe_process(&argv, child);
     child->pid = rc < 0 ? rc : process_start(&process);
@@ -146,16 +150,21 @@ static size_t wait_for_any(const struct child *children, size_t count)
     }
 }
 
-static void ask_in_parallel(const struct run_request *request, struct fleet_row *rows, size_t count)
+static void ask_in_parallel(const struct run_request *request, const struct strv *command,
+                            struct fleet_row *rows, size_t count)
 {
     CAU_OWNED struct child *children = xcalloc(count, sizeof *children);
     size_t jobs = request->jobs > 0 ? request->jobs : FLEET_JOBS_DEFAULT;
     for (size_t next = 0, running = 0; next < count || running > 0;) {
         if (next < count && running < jobs) {
-            running += start_child(request, &children[next], &rows[next]);
+            running += start_child(request, command, &children[next], &rows[next]);
             next++;
         } else {
+            CAU_OWNED char *progress =
+                xasprintf("%zu of %zu clusters have answered", next - running, count);
+            cau_progress_line(progress);
             size_t i = wait_for_any(children, next);
+            cau_progress_line(NULL);
             finish_child(&children[i], process_wait(children[i].pid), NULL, &rows[i]);
             running--;
         }
@@ -167,7 +176,8 @@ static void ask_in_parallel(const struct run_request *request, struct fleet_row 
 /* One account often serves all clusters, and a few failed authentications lock it. A password that
  * one cluster accepts may be wrong on the next, so no two are ever asked together. A child whose
  * password was refused exits neither with 0 nor as unreachable. */
-static void ask_one_by_one(const struct run_request *request, struct fleet_row *rows, size_t count)
+static void ask_one_by_one(const struct run_request *request, const struct strv *command,
+                           struct fleet_row *rows, size_t count)
 {
     const struct fleet_row *failed = NULL;
     for (struct fleet_row *row = rows; row < rows + count; row++) {
@@ -178,7 +188,7 @@ static void ask_one_by_one(const struct run_request *request, struct fleet_row *
             row->code = failed->code;
             continue;
         }
-        STRV argv = make_command(request, row->address);
+        STRV argv = make_command(request, command, row->address);
         CAU_OWNED char *output = NULL;
         struct child child = {0};
         int rc = open_files(&child);
@@ -189,12 +199,13 @@ static void ask_one_by_one(const struct run_request *request, struct fleet_row *
     }
 }
 
-void fleet_ask(const struct run_request *request, struct fleet_row *rows, size_t count)
+void fleet_ask(const struct run_request *request, const struct strv *command,
+               struct fleet_row *rows, size_t count)
 {
     signal(SIGCHLD, SIG_DFL); /* if our parent ignored it, the exit codes would be lost */
     if (cau_password_line() != NULL) {
-        ask_one_by_one(request, rows, count);
+        ask_one_by_one(request, command, rows, count);
     } else {
-        ask_in_parallel(request, rows, count);
+        ask_in_parallel(request, command, rows, count);
     }
 }

@@ -15,15 +15,13 @@ static int check_options(const struct run_request *request)
     return why != NULL ? run_say_why(request, why, CAU_EXIT_INPUT) : 0;
 }
 
-/* Refuses a bad address or cluster file before any login. This also reads the password for sudo,
- * once for all clusters. */
-static int check_addresses(const struct run_request *request)
+int fleet_check_addresses(const struct run_request *request)
 {
     for (uint32_t i = 0; i < request->clusters.count; i++) {
         RUN_CLUSTER cluster = {0};
         CAU_OWNED char *why = NULL;
         int code = real_cluster_init(&cluster, request->clusters.list[i],
-                                     request->options.credential, request->clusterless, &why);
+                                     request->options.credential, request->backend, &why);
         if (code != 0 && code != CAU_EXIT_UNREACHABLE) {
             run_say(request, "%s", why);
             return code;
@@ -75,7 +73,7 @@ static int worse_code(int code, int other)
 int fleet_status(const struct run_request *request)
 {
     int code = check_options(request);
-    if (code != 0 || (code = check_addresses(request)) != 0) {
+    if (code != 0 || (code = fleet_check_addresses(request)) != 0) {
         return code;
     }
     size_t count = request->clusters.count;
@@ -83,7 +81,9 @@ int fleet_status(const struct run_request *request)
     for (size_t i = 0; i < count; i++) {
         rows[i].address = request->clusters.list[i];
     }
-    fleet_ask(request, rows, count);
+    STRV command = {0};
+    strv_split(&command, "status --format=json", " ");
+    fleet_ask(request, &command, rows, count);
     for (struct fleet_row *row = rows; row < rows + count; row++) {
         fleet_summarize(row);
         code = worse_code(code, row->code);

@@ -31,6 +31,10 @@ struct fleet_row {
 /* Returns the exit code. */
 int fleet_status(const struct run_request *request);
 
+/* Refuses a bad address or cluster file before any login. This also reads the password for sudo,
+ * once for all clusters. Returns 0, or an exit code after a message. */
+int fleet_check_addresses(const struct run_request *request);
+
 /* ---- list.c ---- */
 
 /* Adds a file's clusters to the request. Returns 0, or an exit code after a message. */
@@ -38,9 +42,14 @@ int fleet_read_list(struct run_request *request, const char *path);
 
 /* ---- versions.c ---- */
 
+#define FLEET_LIST_MS 360000 /* needrestart alone may take five minutes */
+
 /* Asks the nodes for their installed packages. Free the result with run_nodes_done. */
 struct run_told *fleet_ask_versions(const struct real_cluster *cluster, struct snapshot *snapshot,
                                     const struct run_told *told, const cJSON *past);
+
+/* Returns the ids in those notes of such an entry that have this name. */
+struct strv fleet_list_ids(const struct run_told *reply, const char *note);
 
 /* Adds a node's member "Versions", from its entry in that result. */
 void fleet_put_versions(struct json_writer *json, const struct run_told *reply);
@@ -59,8 +68,9 @@ void fleet_put_failures(struct json_writer *json, const struct marks *marks, con
 int fleet_check_nodes(const struct run_request *request, const struct snapshot *snapshot,
                       const struct run_told *told);
 
-/* Sets `status`, `notes` and `code` of each row. */
-void fleet_ask(const struct run_request *request, struct fleet_row *rows, size_t count);
+/* Runs `command`, which prints JSON, for each row, and sets its `status`, `notes` and `code`. */
+void fleet_ask(const struct run_request *request, const struct strv *command,
+               struct fleet_row *rows, size_t count);
 
 /* ---- row.c ---- */
 

@@ -35,7 +35,7 @@ static bool is_valid_entry(const char *address)
     CAU_AT_END(real_cluster_done) struct real_cluster cluster = {0};
     CAU_OWNED char *error = NULL;
     return strpbrk(address, PADDING) == NULL &&
-           real_cluster_init(&cluster, address, NULL, false, &error) == 0;
+           real_cluster_init(&cluster, address, NULL, NULL, &error) == 0;
 }
 
 static int add_lines(struct run_request *request, const char *path, const char *text)

@@ -101,7 +101,9 @@ static void add_present_state(const cJSON *status, struct cau_text *message)
     }
     flush_remarks(&remarks, message);
     JSON_FOR_EACH (item, json_get_array(status, "Items")) {
-        if (is_item(item, CAU_ITEM_FAILING_SINCE_UPDATE)) {
+        if (is_item(item, CAU_ITEM_FAILING_SINCE_UPDATE) || is_item(item, CAU_ITEM_COPY_BANNED) ||
+            is_item(item, CAU_ITEM_BAN_LEFT) || is_item(item, CAU_ITEM_NEEDS_REBUILD) ||
+            is_item(item, CAU_ITEM_BANNED_PRIMARY)) {
             cau_text_item(message, "; ", "%s", json_get_string(item, "Message", ""));
         }
     }

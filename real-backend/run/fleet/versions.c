@@ -2,8 +2,6 @@
  * versions work on this one, and which have failed. */
 #include "real-backend/run/fleet/fleet.h"
 
-#define LIST_MS 360000 /* needrestart alone may take five minutes */
-
 /* A cluster whose runs never restart for replaced files would otherwise owe a restart for good. */
 static bool ignores_replaced_files(const cJSON *past)
 {
@@ -25,19 +23,26 @@ struct run_told *fleet_ask_versions(const struct real_cluster *cluster, struct s
                                   .argument_count = ignores_replaced_files(past),
                                   .packages.list_installed = true};
     }
-    return run_nodes_ask(cluster, snapshot, NULL, NULL, scans, LIST_MS);
+    return run_nodes_ask(cluster, snapshot, NULL, NULL, scans, FLEET_LIST_MS);
 }
 
-/* Returns how many there are. The notes' texts are like "installed: a=1, b=2". */
-static uint32_t put_ids(struct json_writer *json, const char *key, const struct run_pairs *notes,
-                        const char *note)
+/* The notes' texts are like "installed: a=1, b=2". */
+struct strv fleet_list_ids(const struct run_told *reply, const char *note)
 {
-    STRV ids = {0};
-    for (uint32_t i = 0; i < notes->count; i++) {
-        if (streq(notes->list[i].name, note)) {
-            strv_split(&ids, wire_text(strchr(notes->list[i].value, ' ')), ", ");
+    struct strv ids = {0};
+    for (uint32_t i = 0; i < reply->notes.count; i++) {
+        if (streq(reply->notes.list[i].name, note)) {
+            strv_split(&ids, wire_text(strchr(reply->notes.list[i].value, ' ')), ", ");
         }
     }
+    return ids;
+}
+
+/* Returns how many there are. */
+static uint32_t put_ids(struct json_writer *json, const char *key, const struct run_told *reply,
+                        const char *note)
+{
+    STRV ids = fleet_list_ids(reply, note);
     json_put_strings(json, key, &ids);
     return ids.count;
 }
@@ -52,8 +57,8 @@ void fleet_put_versions(struct json_writer *json, const struct run_told *reply)
     }
     json_begin_object(json, "Versions");
     json_put_string(json, "Plugin", reply->packages);
-    uint32_t count = put_ids(json, "Installed", &reply->notes, WIRE_NOTE_INSTALLED);
-    put_ids(json, "Unfinished", &reply->notes, WIRE_NOTE_UNFINISHED);
+    uint32_t count = put_ids(json, "Installed", reply, WIRE_NOTE_INSTALLED);
+    put_ids(json, "Unfinished", reply, WIRE_NOTE_UNFINISHED);
     json_put_string(json, "RestartReason", restart);
     json_put_string(json, "Error",
                     reply->failure == NULL && count == 0 ? "no answer" : reply->failure);

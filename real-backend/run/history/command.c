@@ -6,6 +6,7 @@
 #include "core/util/json_write.h"
 #include "core/util/strv.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/run/audit/audit.h"
 #include "real-backend/run/history/history.h"
 
 #include <time.h>
@@ -73,8 +74,9 @@ static const struct cau_flag flag_list[] = {
     {"--table", "nodes|run|states|updates|errors|roles|services|outages",
      "the table of --format csv [nodes]", CAU_FLAG_WORD, SHOW, AT(table)},
     {.what = "The cluster"},
-    {"--backend", "pacemaker|local", "local: a single machine without Pacemaker", CAU_FLAG_SECOND,
-     ANY, AT(reach.clusterless)},
+    {"--backend", "pacemaker|patroni|local",
+     "the kind of cluster; local is a single machine [detected]", CAU_FLAG_WORD, ANY,
+     AT(reach.backend)},
     {"--credential", "USER[:KEYFILE]", "the account to log in with [yours]", CAU_FLAG_TEXT, ANY,
      AT(reach.options.credential)},
     CAU_PASSWORD_FLAG_ROW,
@@ -267,6 +269,9 @@ static const struct cau_command verbs[] = {
 int history_command(char **argv)
 {
     static const struct run_command command = {.name = "report"};
+    if (streq(argv[1], "audit")) {
+        return audit_command(argv);
+    }
     for (const struct cau_command *verb = verbs; verb < verbs + ARRAY_SIZE(verbs); verb++) {
         if (streq(skip_prefix(verb->name, "report "), argv[1])) {
             struct request request = {.reach.command = &command,
@@ -276,5 +281,5 @@ int history_command(char **argv)
             return cau_command_run(verb, &request, argv + 2);
         }
     }
-    return cau_usage_error("report", "expected list, show, export or keep");
+    return cau_usage_error("report", "expected list, show, export, audit or keep");
 }

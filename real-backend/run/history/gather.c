@@ -3,6 +3,7 @@
 #include "core/driver/exit.h"
 #include "core/driver/report/json_tree.h"
 #include "core/driver/report/report.h"
+#include "core/util/plain.h"
 #include "core/util/strv.h"
 #include "real-backend/coordinator/ask_each.h"
 #include "real-backend/coordinator/download.h"
@@ -136,6 +137,16 @@ static bool offer_records(struct history_run *run, const char *file, const char 
     return report != NULL;
 }
 
+static void offer_starter(struct history_run *run, uint64_t epoch, const char *text)
+{
+    JSON_OWNED *file = cJSON_Parse(text);
+    const char *who = json_get_string(file, "StartedBy", NULL);
+    if (who != NULL && (run->started_by == NULL || epoch < run->first_epoch)) {
+        cau_replace(&run->started_by, cau_plain_line(xstrdup(who)));
+        run->first_epoch = epoch;
+    }
+}
+
 /* ---- runs ---- */
 
 static struct history_run *run_of(struct history *history, struct cau_guid guid)
@@ -179,6 +190,12 @@ static void hear_file(void *ctx, const char *node, const struct wire_said *said)
         return;
     }
     const char *file = slash + 1;
+    const char *epoch = skip_prefix(file, WIRE_STARTED_BY);
+    if (epoch != NULL && !damaged) {
+        offer_starter(run, strtoull(epoch, NULL, 10), text);
+        download_done(download);
+        return;
+    }
     bool report = strcmp(file, "report.json") == 0;
     if (damaged || !(download->cached ||
                      (report ? offer_report(run, text) : offer_records(run, file, text)))) {
@@ -262,7 +279,7 @@ static int fetch_copies(struct history_source *source, const char *run, struct h
     const struct snapshot *snapshot = &source->answer.snapshot;
     CAU_OWNED struct download *downloads = xcalloc(snapshot->node_count + 1, sizeof *downloads);
     struct gathering gathering = {.history = ret, .snapshot = snapshot, .downloads = downloads};
-    struct wire_request request = {.verb = WIRE_HISTORY, .run = run};
+    struct wire_request request = {.verb = WIRE_HISTORY, .run = run, .text = source->search};
     bool answered = false;
     for (uint32_t first = 0, end; first < snapshot->node_count; first = end) {
         gathering.fills_cache = run != NULL && gathering.cache.count == 0;
@@ -299,6 +316,7 @@ void history_done(struct history *history)
         cau_report_clear(&run->result);
         free(run->records);
         free(run->report);
+        free(run->started_by);
     }
     free(history->runs);
 }

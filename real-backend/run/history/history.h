@@ -18,6 +18,8 @@ struct history_run {
     struct run_pairs copies, damaged;         /* node -> "", node -> file */
     struct history_records files;
     char *records, *report; /* report: NULL if nothing can be read */
+    char *started_by;       /* who has started its first coordinator; NULL: not known */
+    uint64_t first_epoch;   /* of that coordinator */
 };
 
 struct history {
@@ -30,6 +32,7 @@ struct history_source {
     struct real_cluster cluster;
     struct real_answer answer;
     struct run_pairs silent; /* node -> "": it did not answer, and is not asked again */
+    const char *search;      /* the list of runs includes the updates that contain this; or NULL */
     bool incomplete;         /* some node has failed some request */
 };
 

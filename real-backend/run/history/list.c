@@ -28,6 +28,7 @@ static const struct column {
     {"UnexpectedDowntime", "unexpected_downtime", "Unexpected downtime", false},
     {"LeftOut", "left_out", "Left out", false},
     {"Cause", "cause", "Cause", false},
+    {"StartedBy", "started_by", "Started by", false},
 };
 #define COLUMNS (ARRAY_SIZE(columns))
 
@@ -99,7 +100,8 @@ static void add_row(void *to, const struct history_run *run, add_cell *add)
         longest != NULL ? cau_word_duration(longest->down_ms, down) : "",
         unexpected.data,
         left_out,
-        cause};
+        cause,
+        wire_text(run->started_by)};
     for (size_t i = 0; i < COLUMNS; i++) {
         add(to, &columns[i], cells[i]);
     }
@@ -185,7 +187,8 @@ static void as_csv(struct cau_text *ret, const struct history *history)
 
 static void html_cell(void *ret, const struct column *column, const char *value)
 {
-    bool alarm = column >= &columns[COLUMNS - 3] && *value != '\0';
+    bool alarm =
+        column >= &columns[COLUMNS - 4] && column < &columns[COLUMNS - 1] && *value != '\0';
     cau_text_say(ret, alarm ? "<td class=\"bad\">" : "<td>");
     cib_escape(ret, value);
 }

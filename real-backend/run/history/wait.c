@@ -40,7 +40,7 @@ static char *look_again(const struct real_cluster *cluster, struct real_answer *
     struct real_cluster any = *cluster;
     struct real_answer fresh = {0};
     char *why = NULL;
-    if (!cluster->clusterless) {
+    if (real_kinds[cluster->kind].is_cluster) {
         any.contacts = contacts;
         any.contact_count = 0;
         for (uint32_t i = 0; i < snapshot->node_count; i++) {

@@ -102,6 +102,9 @@ static struct cau_mark_situation describe(const struct adviser *adviser, const s
 /* Returns the plug-in with which a rollback would help this node, or NULL. */
 static const char *find_undoing_plugin(const struct adviser *adviser, const struct mark *mark)
 {
+    if (mark_row(mark)->cause.why == CAU_WHY_UNREACHABLE_AFTER_RESTART) {
+        return NULL; /* a rollback needs the login, and once that works the node is repaired */
+    }
     const struct cau_mark_situation situation = describe(adviser, mark);
     return cau_mark_needs_rollback(mark->store, mark->index, &situation)
                ? find_plugin(adviser->marks, mark)
@@ -287,10 +290,7 @@ static void advise_updates(const struct adviser *adviser, const struct mark *fir
 static void advise(struct adviser adviser, const struct mark *first, uint32_t count,
                    const struct run_request *request)
 {
-    CAU_OWNED char *cluster = run_cluster_argument(request);
-    CAU_OWNED char *run = run_update_command(cluster, adviser.options);
-    cau_items_set_commands(adviser.items, cluster, run,
-                           json_get_string(adviser.options, "Run", NULL));
+    run_set_advice_commands(adviser.items, request, adviser.options);
     if (count == 0) {
         advise_on_former(&adviser);
         return;
@@ -317,20 +317,18 @@ void marks_advise(struct cau_items *items, const struct marks *marks,
 }
 
 char *mark_advise(const struct marks *marks, const struct mark *mark,
-                  const struct run_request *request)
+                  const struct run_request *request, const cJSON *options)
 {
     CAU_ITEMS items = {0};
-    JSON_OWNED *options = run_advice_options(request);
     advise((struct adviser){.marks = marks, .options = options, .items = &items}, mark, 1, request);
     STRV lines = cau_account_lines(&items, "Next");
     return strv_join(&lines, "; ");
 }
 
 char *mark_next_command(const struct marks *marks, const struct mark *mark,
-                        const struct run_request *request)
+                        const struct run_request *request, const cJSON *options)
 {
     CAU_OWNED char *cluster = run_cluster_argument(request);
-    JSON_OWNED *options = run_advice_options(request);
     const char *plugin = find_undoing_plugin(&(struct adviser){.marks = marks}, mark);
     return plugin != NULL ? run_rollback_command(cluster, options,
                                                  (struct run_rollback_scope){.plugin = plugin})

@@ -53,7 +53,7 @@ static void make_request(const struct run *update, struct auto_rollback *rollbac
     *request = *given;
     request->command = &rollback->command;
     request->cluster = rollback->cluster;
-    request->clusterless = given->resume ? manifest->clusterless : given->clusterless;
+    request->backend = given->resume ? kind_words[manifest->kind].backend : given->backend;
     request->plan = (struct saved_plan){0};
     request->out = request->approved = request->resume_dir = NULL;
     request->resume = request->take_over = request->when_expired = false;

@@ -3,6 +3,7 @@
  * names the newest, and the argument UndoRuns says which of them each node undoes. */
 #include "core/auto_rollback.h"
 #include "core/driver/exit.h"
+#include "core/services/undo.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/holder.h"
@@ -21,7 +22,7 @@ struct rollback {
     struct history history;
     const char *target; /* a RunId */
     struct strv nodes;
-    struct run_pairs runs; /* RunId -> node, newest first; a node without any undoes the target */
+    struct run_pairs runs;      /* RunId -> node, newest first; empty: all nodes undo the target */
     struct cau_table inherited; /* the arguments of the unfinished rollback that it continues */
     bool continues;
 };
@@ -192,70 +193,74 @@ static int choose_named_run(struct rollback *rollback, const char *prefix)
     return 0;
 }
 
-/* Does no mark of the selected nodes, which all have one, name the selected run? */
-static bool is_innocent(const struct rollback *rollback)
+/* Lists the runs that have updated the nodes that take part. `ids` has the oldest run first. */
+static struct cau_undo *list_updates(const struct rollback *rollback, const struct strv *ids,
+                                     const struct run_pairs *suspect_runs, uint32_t *ret_count)
 {
-    for (uint32_t i = 0; i < rollback->nodes.count; i++) {
-        if (streq(marks_find(&rollback->marks, rollback->nodes.list[i])->run, rollback->target)) {
-            return false;
+    const struct snapshot *snapshot = &rollback->answer->snapshot;
+    struct cau_undo *list = NULL;
+    for (uint32_t run = ids->count; run-- > 0;) {
+        for (uint32_t i = 0; i < snapshot->node_count; i++) {
+            const char *node = snapshot->nodes[i].name;
+            const struct mark *mark = marks_find(&rollback->marks, node);
+            const struct cau_undo undo = {
+                .run = run,
+                .order = run,
+                .node = i,
+                .node_is_marked = mark != NULL,
+                .is_in_mark = mark != NULL && streq(mark->run, ids->list[run]),
+                .left_suspect = run_pairs_have(suspect_runs, ids->list[run], node)};
+            bool has_updated = undo.is_in_mark || undo.left_suspect ||
+                               (run < rollback->history.count &&
+                                run_has_updated(&rollback->history.runs[run], node));
+            if (has_updated &&
+                run_takes_part(&snapshot->nodes[i], &rollback->run->request->options)) {
+                *ARRAY_APPEND(list, *ret_count) = undo;
+            }
         }
     }
-    return rollback->nodes.count > 0;
+    return list;
 }
 
-/* Selects the runs that have left suspects installed on the marked nodes. The newest is the target,
- * and is also undone on the other nodes that it has updated and that list_nodes() accepts. */
-static void choose_suspect_runs(struct rollback *rollback, bool only_marked)
-{
-    const struct history *history = &rollback->history;
-    suspect_runs_find(rollback->run, rollback->answer, &rollback->marks, history, &rollback->runs);
-    if (rollback->runs.count == 0) {
-        return;
-    }
-    const char *newest = rollback->runs.list[0].name;
-    list_nodes(rollback, newest, find_run(history, newest), only_marked);
-    for (uint32_t i = 0; i < rollback->runs.count; i++) {
-        strv_add_once(&rollback->nodes, rollback->runs.list[i].value);
-    }
-}
-
-/* Prefers the runs of the marks that are not undone yet. */
 static int choose_last_run(struct rollback *rollback)
 {
     const struct run_request *request = rollback->run->request;
-    bool only_marked = request->options.only_node_count == 0;
-    choose_suspect_runs(rollback, only_marked);
-    if (rollback->nodes.count > 0) {
-        return 0;
+    const struct history *history = &rollback->history;
+    bool nodes_named = request->options.only_node_count > 0;
+    CAU_AT_END(run_pairs_done) struct run_pairs suspect_runs = {0};
+    suspect_runs_find(rollback->run, rollback->answer, &rollback->marks, history, &suspect_runs);
+    STRV ids = {0};
+    for (uint32_t i = 0; i < history->count; i++) {
+        strv_add(&ids, history->runs[i].id);
     }
-    for (uint32_t i = rollback->history.count; i-- > 0 && rollback->nodes.count == 0;) {
-        const struct history_run *past = &rollback->history.runs[i];
-        list_nodes(rollback, past->id, past, only_marked);
+    /* If the history lacks a run, its coordinator died early, so it counts as the newest. */
+    for (uint32_t i = suspect_runs.count; i-- > 0;) {
+        strv_add_once(&ids, suspect_runs.list[i].name);
     }
-    if (only_marked && is_innocent(rollback)) {
-        run_say(request, "nothing to undo: all suspects are undone already; to undo another run, "
-                         "name it (see `caucus report list`)");
+    uint32_t count = 0;
+    CAU_OWNED struct cau_undo *list = list_updates(rollback, &ids, &suspect_runs, &count);
+    enum cau_undo_choice choice = cau_undo_choose(list, count, nodes_named);
+    if (ids.count == 0 || choice != CAU_UNDO_CHOSEN) {
+        run_say(request, "%s",
+                choice == CAU_UNDO_ALREADY_DONE
+                    ? "nothing to undo: all suspects are undone already; to undo another run, "
+                      "name it (see `caucus report list`)"
+                : nodes_named
+                    ? "no stored run has updated the selected nodes"
+                    : "no selected node is marked; name the run to undo (see `caucus report "
+                      "list`), or the nodes with --nodes. If a coordinator has died, run "
+                      "`caucus recover` first");
         return CAU_EXIT_REFUSED;
     }
-    if (rollback->nodes.count > 0) {
-        return 0;
-    }
-    run_say(request, "%s",
-            only_marked ? "no selected node is marked; name the run to undo (see `caucus report "
-                          "list`), or the nodes with --nodes. If a coordinator has died, run "
-                          "`caucus recover` first"
-                        : "no stored run has updated the selected nodes");
-    return CAU_EXIT_REFUSED;
-}
-
-static bool undoes(const struct rollback *rollback, const char *node, const char *id)
-{
-    for (uint32_t i = 0; i < rollback->runs.count; i++) {
-        if (streq(rollback->runs.list[i].value, node)) {
-            return run_pairs_have(&rollback->runs, id, node);
+    for (uint32_t i = 0; i < count; i++) {
+        const char *node = rollback->answer->snapshot.nodes[list[i].node].name;
+        if (list[i].chosen) {
+            run_pairs_add(&rollback->runs, ids.list[list[i].run], node);
+            strv_add_once(&rollback->nodes, node);
         }
     }
-    return streq(id, rollback->target);
+    rollback->target = rollback->runs.list[0].name;
+    return 0;
 }
 
 static void log_selected_runs(const struct rollback *rollback)
@@ -268,7 +273,8 @@ static void log_selected_runs(const struct rollback *rollback)
     for (uint32_t i = 0; i < ids.count; i++) {
         CAU_TEXT(nodes);
         for (uint32_t k = 0; k < rollback->nodes.count; k++) {
-            if (undoes(rollback, rollback->nodes.list[k], ids.list[i])) {
+            if (rollback->runs.count == 0 ||
+                run_pairs_have(&rollback->runs, ids.list[i], rollback->nodes.list[k])) {
                 cau_text_item(&nodes, ", ", "%s", rollback->nodes.list[k]);
             }
         }
@@ -510,7 +516,8 @@ int run_apply_marks(struct run *run, const struct real_answer *answer)
     if (rollback.marks.unreadable && !policy->retry_suspects) {
         return run_say_why(request, xstrdup(MARKS_UNREADABLE), CAU_EXIT_REFUSED);
     }
-    const char *unknown = marks_find_no_suspect(&rollback.marks, &request->options);
+    const struct cau_keep keep = marks_keep(&rollback.marks, &request->options);
+    const char *unknown = cau_keep_find_unknown(marks_store(&rollback.marks), &keep);
     if (unknown != NULL) {
         run_say(request, "--keep-suspects: %s is no suspect; `caucus status` lists them", unknown);
         return CAU_EXIT_USAGE;

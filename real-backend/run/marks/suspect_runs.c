@@ -6,54 +6,57 @@
 /* The search for one marked node, from the newest run to the oldest. */
 struct search {
     const struct mark *mark;
-    bool *wanted; /* for each of marks->updates: its run is still to be found */
-    uint32_t wanted_count;
-    bool unconfirmed; /* the mark has a suspect whose installation had no known result */
+    uint32_t *successors; /* by update: the suspect that has replaced it, as far as is known yet */
+    bool *found;          /* by update: its run is known */
     struct strv runs;
 };
 
-static void set_wanted(struct search *search, uint32_t update, bool wanted)
-{
-    search->wanted_count += (uint32_t)wanted - (uint32_t)search->wanted[update];
-    search->wanted[update] = wanted;
-}
-
 static struct search begin_search(const struct marks *marks, const struct mark *mark)
 {
-    struct search search = {.mark = mark, .wanted = xcalloc(marks->update_count + 1, sizeof(bool))};
+    struct search search = {.mark = mark,
+                            .successors = xcalloc(marks->update_count + 1, sizeof(uint32_t)),
+                            .found = xcalloc(marks->update_count + 1, sizeof(bool))};
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        enum wire_suspect state = mark_state(mark, i);
-        set_wanted(&search, i,
-                   state == WIRE_SUSPECT_INSTALLED && plugin_can_undo(marks->updates[i].plugin));
-        search.unconfirmed |= state == WIRE_SUSPECT_UNCONFIRMED;
+        search.successors[i] = marks->update_count;
+        search.found[i] = !plugin_can_undo(marks->updates[i].plugin);
     }
     return search;
 }
 
-/* If a record is the installation of a wanted suspect, the suspect that it replaced, if any, is
- * wanted in its place. Returns whether it is. */
+static uint32_t get_successor(const void *successors, uint32_t update)
+{
+    return ((const uint32_t *)successors)[update];
+}
+
+/* Returns the first suspect whose run is still to be found, or update_count. `id` may be NULL. */
+static uint32_t find_wanted(const struct search *search, const struct marks *marks, const char *id)
+{
+    uint32_t i = 0;
+    while (i < marks->update_count &&
+           (search->found[i] || (id != NULL && !streq(marks->updates[i].id, id)) ||
+            !cau_suspect_needs_undo(marks->store, search->mark->index, i, get_successor,
+                                    search->successors))) {
+        i++;
+    }
+    return i;
+}
+
+/* Returns whether a record is the installation of a wanted suspect, and notes what that replaced.
+ */
 static bool match_record(struct search *search, const struct marks *marks, const cJSON *record)
 {
-    const char *id = json_get_string(record, "UpdateId", "");
     const char *previous = json_get_string(record, "PreviousVersion", "");
+    uint32_t found = find_wanted(search, marks, json_get_string(record, "UpdateId", ""));
     if (!streq(json_get_string(record, "Type", ""), "UpdateInstallResult") ||
-        !streq(json_get_string(record, "NodeName", ""), search->mark->node)) {
-        return false;
-    }
-    uint32_t found = 0;
-    while (found < marks->update_count &&
-           !(search->wanted[found] && streq(marks->updates[found].id, id))) {
-        found++;
-    }
-    if (found == marks->update_count || streq(marks->updates[found].version, previous)) {
+        !streq(json_get_string(record, "NodeName", ""), search->mark->node) ||
+        found == marks->update_count || streq(marks->updates[found].version, previous)) {
         return false; /* the same version again is only a repair */
     }
-    set_wanted(search, found, false);
+    search->found[found] = true;
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        if (mark_state(search->mark, i) != WIRE_SUSPECT_NONE &&
-            streq(marks->updates[i].name, marks->updates[found].name) &&
+        if (streq(marks->updates[i].name, marks->updates[found].name) &&
             streq(marks->updates[i].version, previous)) {
-            set_wanted(search, i, true);
+            search->successors[i] = found;
         }
     }
     return true;
@@ -70,7 +73,7 @@ static bool match_records(struct search *search, const struct marks *marks, cons
     for (uint32_t i = lines.count; i-- > 0;) {
         JSON_OWNED *record =
             strstr(lines.list[i], node.data) != NULL ? cJSON_Parse(lines.list[i]) : NULL;
-        found |= match_record(search, marks, record);
+        found |= record != NULL && match_record(search, marks, record);
     }
     return found;
 }
@@ -78,7 +81,7 @@ static bool match_records(struct search *search, const struct marks *marks, cons
 static bool may_have_suspect(const struct search *search, const struct history_run *past)
 {
     const struct cau_node_result *result = cau_report_node(&past->result, search->mark->node);
-    return search->wanted_count > 0 && !past->result.rollback &&
+    return !past->result.rollback &&
            (result->succeeded + result->failed > 0 || streq(past->id, search->mark->run));
 }
 
@@ -88,7 +91,8 @@ static void search_run(struct history_source *source, const struct history_run *
     CAU_AT_END(history_done) struct history details = {0};
     bool fetched = false;
     for (struct search *search = searches; search < searches + count; search++) {
-        if (!may_have_suspect(search, past)) {
+        if (!may_have_suspect(search, past) ||
+            find_wanted(search, marks, NULL) == marks->update_count) {
             continue;
         }
         if (!fetched) {
@@ -101,36 +105,19 @@ static void search_run(struct history_source *source, const struct history_run *
     }
 }
 
-static bool is_in_history(const struct history *history, const char *id)
+/* The mark's own run stands in for what the records do not explain. */
+static void list_results(const struct marks *marks, struct search *search, struct run_pairs *ret)
 {
-    for (uint32_t i = 0; i < history->count; i++) {
-        if (streq(history->runs[i].id, id)) {
-            return true;
-        }
+    const struct mark *mark = search->mark;
+    bool is_open = find_wanted(search, marks, NULL) < marks->update_count;
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        is_open |= mark_state(mark, i) == WIRE_SUSPECT_UNCONFIRMED;
     }
-    return false;
-}
-
-/* The mark's own run stands in for what the records do not explain. If the history lacks it, its
- * coordinator died early, so it counts as the newest. */
-static void list_results(const struct history *history, struct search *searches, uint32_t count,
-                         struct run_pairs *ret)
-{
-    for (struct search *search = searches; search < searches + count; search++) {
-        const struct mark *mark = search->mark;
-        if (search->runs.count == 0 || search->wanted_count > 0 || search->unconfirmed) {
-            strv_add(&search->runs, mark->run);
-            if (!is_in_history(history, mark->run)) {
-                run_pairs_add(ret, mark->run, mark->node);
-            }
-        }
+    if (search->runs.count == 0 || is_open) {
+        strv_add_once(&search->runs, mark->run);
     }
-    for (uint32_t i = history->count; i-- > 0;) {
-        for (const struct search *search = searches; search < searches + count; search++) {
-            if (strv_contains(&search->runs, history->runs[i].id)) {
-                run_pairs_add(ret, history->runs[i].id, search->mark->node);
-            }
-        }
+    for (uint32_t i = 0; i < search->runs.count; i++) {
+        run_pairs_add(ret, search->runs.list[i], mark->node);
     }
 }
 
@@ -152,9 +139,10 @@ void suspect_runs_find(const struct run *run, const struct real_answer *answer,
         search_run(&source, &history->runs[i], marks, searches, count);
     }
     run_pairs_done(&source.silent);
-    list_results(history, searches, count, ret);
     for (uint32_t i = 0; i < count; i++) {
-        free(searches[i].wanted);
+        list_results(marks, &searches[i], ret);
+        free(searches[i].successors);
+        free(searches[i].found);
         strv_clear(&searches[i].runs);
     }
 }

@@ -5,7 +5,7 @@
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/history.h"
 
-/* Adds RunId -> node, newest run first, for the marked nodes that take part in `run`. A run counts
+/* Adds RunId -> node for the marked nodes that take part in `run`. A run counts
  * if it installed a suspect that the node still has, or that such a suspect has replaced. */
 void suspect_runs_find(const struct run *run, const struct real_answer *answer,
                        const struct marks *marks, const struct history *history,

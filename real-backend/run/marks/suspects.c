@@ -183,7 +183,8 @@ static void add_own_suspects(struct run *run, struct marks *marks, struct mark *
     }
     if (run->continues) { /* a predecessor may have died before it had stored its records */
         run_add_stored_suspects(run, marks, mark, id);
-    } else {
+    }
+    if (mark_count_suspects(mark) == 0) {
         add_last_update(run, marks, mark);
     }
 }

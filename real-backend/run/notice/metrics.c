@@ -123,8 +123,27 @@ char *receiver_write_metrics(const char *folder, const char *prefix, const char 
     return write_file(path, text);
 }
 
+static void append_bans(struct cau_text *text, const char *cluster,
+                        const struct cau_standing *standing)
+{
+    cau_text_say(text, "# HELP caucus_service_copy_banned 1 if the node's copy is outdated, and "
+                       "cannot take over.\n# TYPE caucus_service_copy_banned gauge\n");
+    for (size_t i = 0; i < standing->ban_count; i++) {
+        CAU_OWNED char *service = cau_plain_line(xstrdup(standing->bans[i].service));
+        CAU_OWNED char *node = cau_plain_line(xstrdup(standing->bans[i].node));
+        cau_text_say(text, "caucus_service_copy_banned{cluster=");
+        cau_text_quote(text, cluster);
+        cau_text_say(text, ",service=");
+        cau_text_quote(text, service);
+        cau_text_say(text, ",node=");
+        cau_text_quote(text, node);
+        cau_text_say(text, "} 1\n");
+    }
+}
+
 /* It is a file of its own, because `caucus status` and the role also write it, at any time. */
-char *receiver_write_failing(const char *folder, const char *cluster, const cJSON *past)
+char *receiver_write_failing(const char *folder, const char *cluster, const cJSON *past,
+                             const struct cau_standing *standing)
 {
     CAU_TEXT(text);
     cau_text_say(&text,
@@ -151,6 +170,7 @@ char *receiver_write_failing(const char *folder, const char *cluster, const cJSO
         }
         cau_text_say(&text, "} 1\n");
     }
+    append_bans(&text, cluster, standing);
     return receiver_write_metrics(folder, "caucus_services", cluster, &text);
 }
 
@@ -233,6 +253,6 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
     }
     char *error = write_file(path, &text);
     return error == NULL && ended && past != NULL
-               ? receiver_write_failing(folder, notice->cluster, past)
+               ? receiver_write_failing(folder, notice->cluster, past, &report.standing)
                : error;
 }

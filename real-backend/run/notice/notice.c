@@ -5,6 +5,7 @@
 #include "core/driver/report/model.h"
 #include "core/driver/report/summary.h"
 #include "core/util/plain.h"
+#include "real-backend/capture/scenario.h"
 #include "real-backend/coordinator/outside.h"
 #include "real-backend/run/account/account.h"
 #include "real-backend/run/marks/auto_rollback.h"
@@ -231,8 +232,7 @@ static void post_node(struct run *run, enum notice_event event, uint32_t node, u
                       const char *does)
 {
     char sentence[CAU_SENTENCE_MAX];
-    const char *cause, *log;
-    real_texts_failure(&run->names, node, 0, &cause, &log);
+    const char *cause = cau_error_detail(&run->names, node, why);
     post(run, event, node, why,
          xasprintf(
              "%s %s: %s%s%s%s", run->names.nodes[node], does,
@@ -322,6 +322,23 @@ void notice_record(struct run *run, const struct cau_record *record)
 
 /* ---- the run ---- */
 
+/* Returns whether a database is down, and the ban of an outdated copy keeps it so. A switchover or
+ * a failover to another copy does not count. */
+static bool is_down_for_ban(const struct run *run)
+{
+    const struct snapshot *snapshot = real_backend_snapshot(run->backend);
+    for (uint32_t i = 0; snapshot != NULL && i < snapshot->bans.count; i++) {
+        const struct ban *ban = &snapshot->bans.list[i];
+        const struct service *now = services_find(&snapshot->services, ban->service);
+        struct service_counts then = service_count(services_find(&snapshot->planned, ban->service));
+        if (now != NULL && cau_ban_is_in_force((uint8_t)ban->kind) && !now->disabled &&
+            !now->demoted && then.promoted == 0 && !(now->elects_late && then.running > 1)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Each reason once, however many nodes wait for it. */
 static void call_somebody(struct run *run, const struct cau_status_run *status)
 {
@@ -330,8 +347,12 @@ static void call_somebody(struct run *run, const struct cau_status_run *status)
     bool now[CAU_WHYS] = {[CAU_WHY_PAUSED] = status->state == CAU_RUN_PAUSED,
                           [CAU_WHY_NOT_QUORATE] = (status->notes & CAU_NOTE_QUORUM_LOST) != 0 &&
                                                   quorum->settled && !quorum->quorate};
-    uint32_t whose[CAU_WHYS] = {
-        [CAU_WHY_PAUSED] = CAU_NO_NODE, [CAU_WHY_NOT_QUORATE] = CAU_NO_NODE};
+    now[CAU_WHY_NO_PRIMARY] = all->locked && is_down_for_ban(run);
+    now[CAU_WHY_LAGGING_PROMOTED] = (status->notes & CAU_NOTE_LAGGING_PROMOTED) != 0;
+    uint32_t whose[CAU_WHYS] = {[CAU_WHY_PAUSED] = CAU_NO_NODE,
+                                [CAU_WHY_NOT_QUORATE] = CAU_NO_NODE,
+                                [CAU_WHY_NO_PRIMARY] = CAU_NO_NODE,
+                                [CAU_WHY_LAGGING_PROMOTED] = CAU_NO_NODE};
     for (uint32_t i = 0; all->nodes != NULL && i < run->plan.node_count; i++) {
         const struct watched *node = &all->nodes[i];
         if (node->held_since != 0 && run_now() - node->held_since >= HELD_UP_MS &&
@@ -552,14 +573,17 @@ bool notice_has_metrics(const struct cau_options *options)
 }
 
 int notice_write_failing(const struct run_request *request, const struct cau_options *options,
-                         const char *cluster, const cJSON *past)
+                         const struct real_answer *answer, const cJSON *past)
 {
-    CAU_OWNED char *name = cau_plain_line(xstrdup(cluster));
+    CAU_OWNED char *name = cau_plain_line(xstrdup(capture_name(answer)));
+    CAU_STANDING standing = {0};
+    run_add_bans(&standing, &answer->snapshot);
     int code = 0;
     for (uint32_t i = 0; i < options->receiver_count; i++) {
         const struct cau_hook hook = cau_hook_of(options->receivers[i]);
-        char *why =
-            hook.kind == CAU_HOOK_METRICS ? receiver_write_failing(hook.value, name, past) : NULL;
+        char *why = hook.kind == CAU_HOOK_METRICS
+                        ? receiver_write_failing(hook.value, name, past, &standing)
+                        : NULL;
         code = why != NULL ? run_say_why(request, why, CAU_EXIT_INPUT) : code;
     }
     return code;

@@ -32,9 +32,10 @@ void notice_attention(const struct run_request *request, const struct cau_option
 /* Outside a run: do the options name a directory for metrics? */
 bool notice_has_metrics(const struct cau_options *options);
 
-/* Writes there which services have been failing since an update, by `past` (account/past.h).
- * Returns 0, or an exit code after a message. */
+/* Writes there which services have been failing since an update, by `past` (account/past.h), and
+ * which copies are banned. Returns 0, or an exit code after a message. */
+struct real_answer;
 int notice_write_failing(const struct run_request *request, const struct cau_options *options,
-                         const char *cluster, const struct cJSON *past);
+                         const struct real_answer *answer, const struct cJSON *past);
 
 #endif

@@ -49,9 +49,11 @@ struct cau_text;
 char *receiver_write_metrics(const char *folder, const char *prefix, const char *cluster,
                              const struct cau_text *text);
 
-/* Writes the file about the services that have been failing since an update. `past` is described in
- * account/past.h. Returns as receiver_deliver does. */
+/* Writes the file about the services that have been failing since an update, and about the banned
+ * copies in `standing`. `past` is described in account/past.h. Returns as receiver_deliver does. */
 struct cJSON;
-char *receiver_write_failing(const char *folder, const char *cluster, const struct cJSON *past);
+struct cau_standing;
+char *receiver_write_failing(const char *folder, const char *cluster, const struct cJSON *past,
+                             const struct cau_standing *standing);
 
 #endif

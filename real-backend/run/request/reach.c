@@ -161,26 +161,36 @@ static bool leads_to_update(const struct run_request *request)
     return request->command != NULL && (request->command->which & (RUN_RUN | RUN_CHECK)) != 0;
 }
 
+static char *describe_other_cluster(enum cluster_kind kind, const struct wire_node *node)
+{
+    bool is_etcd = streq(node->other_cluster, WIRE_RUNS_ETCD);
+    return xasprintf("--backend %s is for %s, but %s runs on %s; %s", kind_words[kind].backend,
+                     kind == KIND_MACHINE ? "a machine without a cluster"
+                                          : "a cluster that Patroni manages alone",
+                     node->other_cluster, node->name,
+                     is_etcd ? "if Patroni uses it, name a node with Patroni to update that cluster"
+                             : "leave the option out to update its cluster");
+}
+
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,
               struct real_answer *ret_answer)
 {
     char *why = NULL;
     int code = real_cluster_init(ret_cluster, request->cluster, request->options.credential,
-                                 request->clusterless, &why);
+                                 request->backend, &why);
     if (code != 0) {
         return fail_to_reach(request, why, code);
     }
-    code = real_ask_cluster(ret_cluster, RUN_ASK_MS, ret_answer, &why);
+    code = real_discover_cluster(ret_cluster, RUN_ASK_MS, ret_answer, &why);
     const char *expected = ret_cluster->expected_name;
     const char *name = code == 0 ? capture_name(ret_answer) : "";
     if (code == 0 && expected != NULL && strcmp(expected, name) != 0) {
         why = xasprintf("%s: name: the cluster is called \"%s\", not \"%s\"", request->cluster,
                         name, expected);
         code = CAU_EXIT_INPUT;
-    } else if (code == 0 && ret_answer->look.node.runs_cluster && leads_to_update(request)) {
-        why = xasprintf("--backend local is for a machine without a cluster, but Corosync or "
-                        "Pacemaker runs on %s; leave the option out to update its cluster",
-                        ret_answer->look.node.name);
+    } else if (code == 0 && ret_answer->look.node.other_cluster != NULL &&
+               leads_to_update(request)) {
+        why = describe_other_cluster(ret_cluster->kind, &ret_answer->look.node);
         code = CAU_EXIT_REFUSED;
     } else if (code == 0) {
         ret_cluster->large_look_ms = trim_look_ms(&ret_answer->look);

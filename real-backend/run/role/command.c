@@ -5,6 +5,7 @@
 #include "core/driver/exit.h"
 #include "core/driver/password.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/run/account/account.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/role/role.h"
@@ -14,14 +15,20 @@
 #include <inttypes.h>
 #include <unistd.h>
 
-#define SETTLE_S 90 /* for Pacemaker to start or stop it */
+static const char role_agent[] = {
+#embed "agent.sh" suffix(, 0)
+};
+
+#define SETTLE_S 90    /* for Pacemaker to start or stop it */
+#define NODES_MS 15000 /* for the nodes' answers about a waiting run */
 
 struct task {
     struct run_request *request;
     struct role_place place;
     struct real_answer answer;
     struct role role;
-    char now[24]; /* seconds */
+    const cJSON *continues; /* see continues_find; only while the role is shown */
+    char now[24];           /* seconds */
 };
 
 /* The node it runs on, or "". */
@@ -78,6 +85,7 @@ static void show_json(const struct task *task, cau_msec next, const cJSON *optio
     json_end(&json);
     put_time(&json, "NextRun", next);
     put_time(&json, "RunningSince", role->due);
+    json_put_string(&json, "ContinuesAt", json_get_string(task->continues, "At", NULL));
     put_time(&json, "LastEnd", role->last);
     if (role->last != 0 && role->last_code != ROLE_ELSEWHERE) {
         json_put_int(&json, "LastExitCode", role->last_code);
@@ -104,6 +112,7 @@ static void show_text(const struct task *task, cau_msec next, const cJSON *optio
         printf("%s %s\n", role->enabled ? "Running   since" : "Waiting   to continue the run of",
                cau_calendar_say(role->schedule, role->rule_count, role->due, when));
     }
+    continues_print(task->continues);
     printf("Next run  %s\n", next == CAU_NEVER
                                  ? "none"
                                  : cau_calendar_say(role->schedule, role->rule_count, next, when));
@@ -129,7 +138,17 @@ static int show(struct task *task)
     JSON_OWNED *options = json_parse(profile, strlen(profile), &why);
     cau_msec next =
         role->enabled ? role_next(role->schedule, role->rule_count, run_now()) : CAU_NEVER;
+    struct snapshot *snapshot = &task->answer.snapshot;
+    JSON_OWNED *continues = NULL;
+    if (role->enabled && run_rests(snapshot, NULL)) {
+        struct run_told *told = run_nodes_fetch(task->place.cluster, snapshot, RUN_LEFT_OUT_FILE,
+                                                RUN_RESULT_FILE, NODES_MS);
+        continues = continues_find(snapshot, told);
+        run_nodes_done(told, snapshot);
+    }
+    task->continues = continues;
     (task->request->json ? show_json : show_text)(task, next, options);
+    task->continues = NULL;
     return 0;
 }
 
@@ -352,6 +371,18 @@ static int stop(struct task *task)
     return code == 0 ? settle(task) : code;
 }
 
+int role_stop(struct run_request *request, const struct real_cluster *cluster,
+              struct real_answer *answer)
+{
+    struct task task = {
+        .request = request, .place = {request, cluster, answer->contact}, .answer = *answer};
+    int code = role_read(&task.role, &task.place);
+    code = code == 0 && task.role.there ? stop(&task) : code;
+    role_done(&task.role);
+    *answer = task.answer;
+    return code;
+}
+
 static int disable(struct task *task)
 {
     int code = stop(task);
@@ -421,8 +452,9 @@ static const char *check_request(const struct run_request *request, const struct
     if (verb->name == NULL) {
         return "expected add, set, show, enable, disable, remove or run-now";
     }
-    if (request->clusterless) {
-        return "needs Pacemaker; on a single machine let a timer start `caucus run`";
+    const char *no_role = real_kinds[kind_of_backend(request->backend)].no_role;
+    if (no_role != NULL) {
+        return no_role;
     }
     if (verb->on_node != NULL && cau_password_later_source() != NULL) {
         return "the role cannot use a password for sudo";
@@ -459,6 +491,11 @@ int run_cmd_role(struct run_request *request)
     int code = run_reach(request, &cluster, &task.answer);
     if (code != 0) {
         return code;
+    }
+    if (real_kinds[cluster.kind].no_role != NULL) {
+        run_say(request, "%s: %s", request->word, real_kinds[cluster.kind].no_role);
+        real_answer_done(&task.answer);
+        return CAU_EXIT_REFUSED;
     }
     if (verb->takes_options && cau_password_line() != NULL) {
         run_say(request, "note: the password serves only this command; the role cannot use one, so "

@@ -19,8 +19,6 @@
 
 #define ROLE_ELSEWHERE (-1) /* in place of an exit code: the role has not seen the end */
 
-extern const char role_agent[]; /* agent.sh */
-
 /* Who is asked about it. */
 struct role_place {
     const struct run_request *request;
@@ -53,6 +51,10 @@ int role_mark_ended(const struct role_place *place, int code);
 /* Sets in `options` what the role says. Prints nothing if `place` is NULL. */
 int role_options(const struct role *role, const struct role_place *place,
                  struct cau_options *options);
+
+/* Disables the role, and waits until Pacemaker has stopped it. `answer` may be replaced. */
+int role_stop(struct run_request *request, const struct real_cluster *cluster,
+              struct real_answer *answer);
 
 /* The role's profile as a file in memory, which children inherit: its descriptor, or -1. */
 #define ROLE_PATH 32

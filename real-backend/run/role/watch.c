@@ -276,14 +276,14 @@ static void refresh_metrics(const struct role *role, const struct role_place *pl
     CAU_OWNED char *why = NULL;
     cau_options_init(&options);
     if (role_options(role, NULL, &options) != 0 || !notice_has_metrics(&options) ||
-        real_cluster_init(&cluster, cluster_here(), NULL, false, &why) != 0 ||
+        real_cluster_init(&cluster, cluster_here(), NULL, NULL, &why) != 0 ||
         !run_try_refresh(&cluster, &answer)) {
         return;
     }
     JSON_OWNED *past = failing_exists(&answer.snapshot, &options)
                            ? past_gather(place->request, &cluster, &answer, NULL)
                            : NULL;
-    notice_write_failing(place->request, &options, capture_name(&answer), past);
+    notice_write_failing(place->request, &options, &answer, past);
 }
 
 static cau_msec look(const struct role_place *place, struct effort *effort)
@@ -320,7 +320,7 @@ int role_watch(struct run_request *request)
         run_say(request, "watch: only Pacemaker starts this subcommand; see `caucus role --help`");
         return CAU_EXIT_USAGE;
     }
-    int code = real_cluster_init(&cluster, "local", NULL, false, &why);
+    int code = real_cluster_init(&cluster, "local", NULL, NULL, &why);
     if (code != 0) {
         return run_say_why(request, why, code);
     }

@@ -1,9 +1,11 @@
 /* The options of a plan and the state of its cluster. See saved_plan.h. */
+#include "core/cli/calendar.h"
 #include "core/driver/exit.h"
 #include "core/driver/plan_file.h"
 #include "core/driver/redact.h"
 #include "core/driver/report/json_tree.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/run/check/check.h"
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/saved_plan/paths.h"
@@ -70,8 +72,8 @@ int saved_plan_capture(struct run_request *request)
     RUN_ANSWER answer = {0};
     struct cau_options *options = &request->options;
     struct cau_guid salt;
-    int code;
-    if ((code = run_draw_guid(request, &salt)) != 0 ||
+    int code = check_may_skip(request, true) ? 0 : CAU_EXIT_USAGE;
+    if (code != 0 || (code = run_draw_guid(request, &salt)) != 0 ||
         (code = run_reach(request, &cluster, &answer)) != 0) {
         return code;
     }
@@ -79,6 +81,11 @@ int saved_plan_capture(struct run_request *request)
     char key[37], *why = plan_make_paths_absolute(&address, options);
     if (why != NULL) {
         return run_say_why(request, why, CAU_EXIT_USAGE);
+    }
+    if (!cau_calendar_name_zone(options->windows, options->window_count)) {
+        run_say(request, "window: a plan stores its time zone, but that of this machine has no "
+                         "name; add one to the window, such as Europe/Berlin");
+        return CAU_EXIT_USAGE;
     }
     cau_word_guid(salt, key);
     JSON_OWNED *facts = xcheck(cJSON_CreateObject());
@@ -94,7 +101,7 @@ int saved_plan_capture(struct run_request *request)
                  : cJSON_CreateArray());
 
     RUN_CAPTURED captured = {0};
-    if ((code = run_capture_request(&captured, request, &cluster, &answer)) != 0) {
+    if ((code = run_capture_request(&captured, request, &cluster, &answer, true)) != 0) {
         return code;
     }
     json_set_string(facts, "Scenario", captured.scenario);

@@ -13,11 +13,11 @@ static const char *find_conflict(const struct run_request *request, char buf[CAU
             return cau_option_flag(request->settings[i].option, buf);
         }
     }
-    return request->profile != NULL    ? "--profile"
-           : request->approved != NULL ? "--approved"
-           : request->skip != NULL     ? "--skip"
-           : request->clusterless      ? "--backend local"
-                                       : NULL;
+    return request->profile != NULL                            ? "--profile"
+           : request->approved != NULL                         ? "--approved"
+           : request->skip != NULL                             ? "--skip"
+           : kind_of_backend(request->backend) == KIND_MACHINE ? "--backend local"
+                                                               : NULL;
 }
 
 static int check_approval(const struct run_request *request)

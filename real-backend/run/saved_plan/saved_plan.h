@@ -7,6 +7,7 @@
 #include "real-backend/run/forecast.h"
 
 #define PLAN_UPDATES_UNAVAILABLE "the planned updates are not all available"
+#define PLAN_ROLLBACK_IMPOSSIBLE "the rollback that the plan promises would not be possible"
 
 /* capture.c: `caucus capture --for-plan` prints what `caucus plan` needs, as JSON. */
 int saved_plan_capture(struct run_request *request);
@@ -58,6 +59,14 @@ int saved_plan_follow(struct run *run, const struct real_answer *answer);
 /* Approves the plan's updates, and pins them for external plug-ins, which get no approved list. */
 void saved_plan_approve(struct run *run);
 bool saved_plan_leaves_out_missing(const struct run *run);
+
+/* promise.c: returns the details for a refusal (malloc'd) if run->offers has updates that the plan
+ * calls reversible, but that no longer are; else NULL. */
+char *saved_plan_check_rollback(const struct run *run);
+/* For struct real_options. If a node cannot keep them, its reply stops the run. */
+void saved_plan_demand_old_packages(void *ctx, const char *node, struct wire_packages *ret);
+void saved_plan_on_reply(struct run *run, const struct cau_action *action,
+                         const struct wire_said *reply);
 
 /* vanished.c: adds the missing versions of external plug-ins to the run's omissions. Sets
  * `incomplete` for a node that has its result already. */

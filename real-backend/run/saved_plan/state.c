@@ -8,8 +8,9 @@
 #include "core/util/sha256.h"
 #include "core/util/strv.h"
 #include "core/util/trust.h"
+#include "real-backend/capture/patroni.h"
 #include "real-backend/coordinator/marks/marks.h"
-#include "real-backend/node/cluster/hold.h"
+#include "real-backend/node/cluster/ban.h"
 #include "real-backend/node/cluster/role.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/run/holder.h"
@@ -72,7 +73,8 @@ bool plan_compares_option(const char *name)
 
 bool plan_ignores_id(const char *id)
 {
-    return has_prefix(wire_text(id), (const char *[]){STORE_BACK, HOLD_PREFIX, ROLE_ID, NULL});
+    return has_prefix(wire_text(id),
+                      (const char *[]){STORE_BACK, BAN_PREFIX, BAN_LEGACY_PREFIX, ROLE_ID, NULL});
 }
 
 /* Any parameter may be a secret, so only a digest is kept, and none of a known secret. */
@@ -92,6 +94,7 @@ static void add_setting(void *ctx, const struct cib_setting *setting)
     if (!is_constraint && cau_is_secret_name(setting->name)) {
         cau_replace(&value, xstrdup(CAU_REDACTED));
     } else if (setting->may_be_secret) {
+        cau_replace(&value, cau_redact_named(setting->value));
         digest_with_key(listing->key, label, value, strlen(value), digest);
         cau_replace(&value, xasprintf("(digest %s)", digest));
     }
@@ -135,6 +138,14 @@ static void add_environment(struct strv *lines, const struct real_answer *answer
                   *wire_text(node->site) != '\0' ? " at site " : "", wire_text(node->site),
                   node->updating_suspended ? ", excluded from all runs" : "");
     }
+    if (answer->snapshot.kind == KIND_PATRONI) {
+        CAU_TEXT(text);
+        struct json_writer json = {.out = &text, .layout = JSON_SPACED};
+        json_begin_object(&json, NULL);
+        capture_patroni_put_settings(&json, &answer->snapshot);
+        json_end(&json);
+        strv_add(lines, text.data);
+    }
     add_corosync(lines, wire_text(answer->nodelist));
     add_corosync(lines, wire_text(answer->quorum));
     add_corosync(lines, wire_text(answer->totem));
@@ -166,6 +177,9 @@ cJSON *plan_list_placement(const struct snapshot *snapshot)
         if (!node->facts.member || node->facts.standby != CAU_STANDBY_NO) {
             strv_addf(&lines, "node %s is %s", node->name,
                       node->facts.member ? "out of service" : "offline");
+        }
+        if (node->lacks_vote && node->facts.member) {
+            strv_addf(&lines, "etcd does not answer on node %s", node->name);
         }
         if (snapshot_lacks_qdevice(snapshot, node)) {
             strv_addf(&lines, "node %s lacks the vote of the witness", node->name);

@@ -52,6 +52,9 @@ static enum presence presence_after(const struct history_run *past, const char *
         return before == ABSENT ? ABSENT : UNKNOWN; /* a rollback */
     }
     bool incomplete = streq(past->status, "Unfinished") || streq(past->status, "Damaged");
+    /* A stop may have ended the plug-in after its work, but before its answer. */
+    const struct cau_node_result *own = cau_report_node(&past->result, node);
+    incomplete |= own->changed && streq(past->status, cau_word_status(CAU_STATUS_CANCELED));
     JSON_FOR_EACH (result, json_get(json_get(past->result.tree, "ClusterResult"), "NodeResults")) {
         if (!streq(json_get_string(result, "Node", ""), node)) {
             continue;

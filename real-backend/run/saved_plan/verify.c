@@ -117,6 +117,7 @@ static int verify_updates_and_placement(struct run *run, const struct real_answe
         saved_plan_check_updates(&captured, run, answer, &(struct strv){0}, &details);
     if (reason == NULL) {
         cau_replace(&run->foreseen, xstrdup(captured.scenario));
+        run_adopt_offers(run, &captured);
         reason = saved_plan_check_placement(run, answer, captured.scenario, &details);
     }
     return reason != NULL ? saved_plan_refuse(run, answer, reason, details) : 0;
@@ -128,7 +129,8 @@ static int verify_approved(const struct run *run, const struct real_answer *answ
     const struct run_request *request = run->request;
     RUN_CAPTURED captured = {0};
     if (request->approved != NULL && request->command->which == RUN_RUN &&
-        run->plan.mode == CAU_MODE_RUN && !run->continues && !request->clusterless) {
+        run->plan.mode == CAU_MODE_RUN && !run->continues &&
+        real_kinds[run->cluster.kind].is_cluster) {
         run_capture(&captured, run, &request->options, answer, NULL);
     }
     for (uint32_t i = 0; i < captured.failures.count; i++) {
@@ -179,7 +181,11 @@ int saved_plan_verify(struct run *run, const struct real_answer *answer)
     }
     adopt_forecast(run, plan->json);
     saved_plan_approve(run);
-    return verify_updates_and_placement(run, answer);
+    int code = verify_updates_and_placement(run, answer);
+    /* The scan's estimate would count the files again that an unfinished run has kept already. */
+    CAU_OWNED char *details = code == 0 && !run->continues ? saved_plan_check_rollback(run) : NULL;
+    return details != NULL ? saved_plan_refuse(run, answer, PLAN_ROLLBACK_IMPOSSIBLE, details)
+                           : code;
 }
 
 int saved_plan_verify_again(struct run *run)

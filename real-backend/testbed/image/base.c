@@ -150,7 +150,7 @@ static bool is_there(const char *path)
     return access(path, R_OK) == 0 && (geteuid() != 0 || is_roots(path));
 }
 
-int tb_base(const struct tb_suite *suite, enum tb_packages packages, char **ret_path,
+int tb_base(const struct tb_suite *suite, const struct tb_setup *setup, char **ret_path,
             void (*step)(const char *what), char **reterr_why)
 {
     *ret_path = NULL;
@@ -158,7 +158,9 @@ int tb_base(const struct tb_suite *suite, enum tb_packages packages, char **ret_
     if (images == NULL) {
         return CAU_EXIT_FAILED;
     }
-    CAU_OWNED char *names = xasprintf("%s%s", suite->packages, tb_managers[packages].packages);
+    CAU_OWNED char *names =
+        xasprintf("%s%s", setup->patroni.enabled ? suite->patroni_packages : suite->packages,
+                  tb_managers[setup->packages].packages);
     CAU_OWNED char *path = xasprintf("%s/testbed-%s-%012" PRIx64 ".tar.zst", images, suite->name,
                                      scenario_hash(SCENARIO_HASH, names) >> 16);
     CAU_OWNED char *lock_path = xasprintf("%s/testbed.lock", images);

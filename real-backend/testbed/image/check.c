@@ -103,6 +103,9 @@ static char *check_role(const struct scenario *s, uint32_t i)
     if (TAKEN(id, taken_roles) || strncmp(id, "caucus-", 7) == 0) {
         return xasprintf("roles[%u].%s: \"%s\" is reserved by the testbed", i, key, id);
     }
+    if (r->catch_up.law != LAW_FIXED) {
+        return xasprintf("roles[%u].catch_up: must be a fixed time on a testbed", i);
+    }
     if (r->promoted && !r->movable) {
         return xasprintf("roles[%u].movable: must be true for a promoted role on a testbed", i);
     }

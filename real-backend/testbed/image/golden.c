@@ -6,6 +6,7 @@
  * they look like any package that apt can update. With dnf and zypper, the first boot installs them
  * with rpm instead. */
 #include "core/util/file.h"
+#include "core/util/strv.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/image/made.h"
 #include "real-backend/testbed/image/services.h"
@@ -164,7 +165,36 @@ static int put_ssh(const struct golden *g)
 
 /* ---- the cluster -------------------------------------------------------------------------- */
 
-static int put_cluster(const struct golden *g)
+static void append_node_names(struct cau_text *text, const char *variable, const struct scenario *s,
+                              uint32_t first, uint32_t end)
+{
+    cau_text_printf(text, "%s='", variable);
+    for (uint32_t i = first; i < end; i++) {
+        cau_text_printf(text, "%s%s", s->nodes[i].name, i + 1 < end ? " " : "'\n");
+    }
+}
+
+/* Writes the variables from which texts/node-patroni configures each node. */
+static int put_patroni(const struct golden *g)
+{
+    const struct scenario *s = g->scenario;
+    const struct tb_patroni *patroni = &g->setup->patroni;
+    const uint32_t copies = s->node_count - patroni->etcd_hosts;
+    CAU_TEXT(text);
+    cau_text_printf(&text, "SCOPE=%s\nSYNCHRONOUS=%s\nSTRICT=%s\n", s->cluster,
+                    patroni->synchronous != NULL ? "true" : "false",
+                    streq(patroni->synchronous, "strict") ? "true" : "false");
+    append_node_names(&text, "PATRONI_NODES", s, 0, copies);
+    append_node_names(&text, "ETCD_NODES", s,
+                      patroni->etcd_hosts < TB_ETCD_HOSTS_ALONE ? 0 : copies, s->node_count);
+    int r = put_text(g, "etc/tb-patroni", 0644, &text);
+    if (r < 0 || !patroni->bad_update) {
+        return r;
+    }
+    return put(g, TB_BREAKS "/" TB_BAD_UPDATE, 0644, "patroni\n");
+}
+
+static int put_pacemaker(const struct golden *g)
 {
     static const char cib[] = "var/lib/pacemaker/cib/cib.xml";
     char authkey[256];
@@ -182,6 +212,11 @@ static int put_cluster(const struct golden *g)
     r = r < 0 ? r : put(g, "etc/default/pacemaker", 0644, pacemaker);
     r = r < 0 ? r : put_text(g, cib, 0600, &first_cib);
     return r < 0 ? r : tb_tree_own(&g->tree, cib, "var/lib/pacemaker/cib", g->reterr_why);
+}
+
+static int put_cluster(const struct golden *g)
+{
+    return g->setup->patroni.enabled ? put_patroni(g) : put_pacemaker(g);
 }
 
 /* ---- packages ----------------------------------------------------------------------------- */

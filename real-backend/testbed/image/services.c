@@ -191,10 +191,10 @@ static void append_parameters(struct cau_text *text, const struct scenario *s, u
         append_number(text, set, "score", role->score);
         append_pair(text, set, "elects_late", role->elects_late ? "true" : "false");
         append_pair(text, set, "rejoins", role->rejoins ? "true" : "false");
-        if (role->catch_up == SIM_NEVER) {
+        if (role->catch_up.a == SIM_NEVER) {
             append_pair(text, set, "catch_up", "never");
         } else {
-            append_number(text, set, "catch_up", role->catch_up / MILLISECOND);
+            append_number(text, set, "catch_up", role->catch_up.a / MILLISECOND);
         }
     }
     cau_text_say(text, "</instance_attributes>\n");
@@ -363,7 +363,7 @@ void tb_append_service_seeds(struct cau_text *text, const struct scenario *s, ui
 {
     for (uint32_t i = 0; i < s->role_count && s->nodes[node].online; i++) {
         const struct scenario_role *role = &s->roles[i];
-        const sim_nsec behind = role->in_sync ? 0 : role->catch_up;
+        const sim_nsec behind = role->in_sync ? 0 : role->catch_up.a;
         if (role->node != node) {
             continue;
         }

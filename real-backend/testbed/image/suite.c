@@ -10,10 +10,14 @@
     "corosync,pacemaker,pacemaker-cli-utils,resource-agents,openssh-server,iproute2,procps,"       \
     "busybox-static,corosync-qdevice,corosync-qnetd,libcjson1,libxml2,"
 
+#define PATRONI                                                                                    \
+    "patroni,python3-etcd,etcd-server,etcd-client,postgresql,openssh-server,iproute2,procps,"      \
+    "busybox-static,libcjson1,libxml2,"
+
 static const struct tb_suite suites[] = {
-    {"bullseye", EVERYWHERE "libuv1", true},
-    {"bookworm", EVERYWHERE "libuv1", false},
-    {"trixie", EVERYWHERE "libuv1t64", false},
+    {"bullseye", EVERYWHERE "libuv1", NULL, true},
+    {"bookworm", EVERYWHERE "libuv1", PATRONI "libuv1", false},
+    {"trixie", EVERYWHERE "libuv1t64", PATRONI "libuv1t64", false},
 };
 
 const struct tb_manager tb_managers[] = {

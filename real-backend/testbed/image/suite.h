@@ -6,7 +6,8 @@
 
 struct tb_suite {
     const char *name;
-    const char *packages; /* a comma between them */
+    const char *packages;         /* a comma between them */
+    const char *patroni_packages; /* instead of those; NULL: not supported */
     bool pacemaker_2_0;
 };
 

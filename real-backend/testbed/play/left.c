@@ -204,7 +204,7 @@ static void left_suspended(struct play *play, const char *report)
     }
 }
 
-/* A hold outlasts the run if its replica has not caught up, and the report names it then. */
+/* A ban outlasts the run if its replica has not caught up, and the report names it then. */
 static void left_constraints(struct play *play, const char *report)
 {
     CAU_OWNED char *xml = section(play, "constraints");

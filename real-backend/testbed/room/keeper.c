@@ -401,6 +401,7 @@ static int listen_to(int told, void (*step)(const char *what), char **reterr_why
             code = 0;
         }
     }
+    /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): it loses track of getline's buffer */
     if (code < 0) {
         *reterr_why =
             xasprintf("the testbed's supervisor process ended before the nodes were powered on");

@@ -432,6 +432,9 @@ static void do_status(const struct order *o)
     const struct tb_machine *last = &room->machines[room->machine_count - 1];
     json_put_string(&json, "witness", last->witness ? power_word(last) : "none");
     json_put_bool(&json, "delay", room->wire != NULL);
+    if (room->setup->patroni.enabled) {
+        json_put_bool(&json, "patroni", true);
+    }
     json_end(&json);
     tb_answer(o->client, "ok %s", text.data);
 }

@@ -45,6 +45,7 @@ enum scenario_impairment {
     IMPAIRED_SBD_DISK,
     IMPAIRED_REPLICATION_QUERY, /* its replicas cannot be measured */
     IMPAIRED_DAEMON,
+    IMPAIRED_LINK,
     SCENARIO_IMPAIRMENTS
 };
 

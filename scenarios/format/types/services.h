@@ -40,6 +40,7 @@ struct scenario_role {
     bool in_sync;    /* at the start */
     bool elects_late, known_to_elect_late;
     bool rejoins;
+    bool catch_up_guessed; /* by a capture; no run has measured it */
     bool probed;
     bool unmeasured;           /* it has its score while it catches up, and is not probed */
     bool stateless;            /* a replica whose writes may be lost, such as a cache */
@@ -60,14 +61,17 @@ struct scenario_role {
     char *agent;
     char *takes_over;      /* as written; "": not given */
     uint32_t copy, server; /* 1 + the role that it takes over, and that takes it over; or 0 */
+    char *state_copy;      /* as written; "": not given */
+    uint32_t state_holder; /* 1 + the role that it names, or 0 */
+    bool copy_stops_last;
     sim_nsec stop, start, promote, demote, monitor;
-    sim_nsec migrate;             /* 0: no live migration, unless it has a size */
-    sim_nsec catch_up;            /* may be SIM_NEVER */
-    sim_nsec timeout;             /* 0: not given; see scenario_role_timeout */
-    sim_nsec client_recovery;     /* as written; -1: that of its agent */
-    sim_nsec failure_timeout;     /* 0: failures do not expire */
-    sim_nsec noticed_after;       /* from a hang to the failure of its monitor */
-    uint32_t migration_threshold; /* 0: none */
+    sim_nsec migrate;              /* 0: no live migration, unless it has a size */
+    struct scenario_dist catch_up; /* may be SIM_NEVER */
+    sim_nsec timeout;              /* 0: not given; see scenario_role_timeout */
+    sim_nsec client_recovery;      /* as written; -1: that of its agent */
+    sim_nsec failure_timeout;      /* 0: failures do not expire */
+    sim_nsec noticed_after;        /* from a hang to the failure of its monitor */
+    uint32_t migration_threshold;  /* 0: none */
     /* Derived by the reader from the key "placement": */
     uint32_t name_rank; /* its index in the scenario's roles_by_name, if that exists */
     bool is_tied;       /* a colocation or a mandatory order names its service */
@@ -89,7 +93,9 @@ struct scenario_service {
     uint32_t guarded_position; /* how many guarded services come before it */
     sim_nsec client_recovery;  /* how long its clients still wait after each outage */
     bool promotable, guarded;
+    uint16_t protection;   /* enum cau_protection, if it is promotable */
     bool waits_for_copies; /* by its agent: CAU_AGENT_WAITS_FOR_COPIES */
+    bool scores_one_replica, reports_minimum, reports_need, is_dlm; /* likewise */
 };
 
 bool scenario_role_may_run(const struct scenario_role *role, uint32_t node);

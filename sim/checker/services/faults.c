@@ -33,6 +33,8 @@ static void note_host_lost(struct service_checker *c, const struct sim_world *wo
                            const struct sim_event *event)
 {
     uint32_t hint = 0;
+    /* Patroni promotes nothing without etcd, so a host that runs only that matters too. */
+    bool had_etcd = c->scenario->patroni.given && c->scenario->nodes[event->node].votes > 0;
 
     c->last_change = event->at;
     for (uint32_t i = 0; i < c->scenario->role_count; i++) {
@@ -46,7 +48,7 @@ static void note_host_lost(struct service_checker *c, const struct sim_world *wo
                 : actual.node == event->node || actual.target == event->node ||
                       actual.state == SIM_ROLE_OFF ||
                       service_was_last_place(c, world, role, actual.node, event->node, &hint);
-        if (is_concerned || c->scenario->place_count > 0) {
+        if (is_concerned || had_etcd || c->scenario->place_count > 0) {
             note_trouble(c, role->service, event->at);
         }
     }
@@ -166,6 +168,20 @@ static void on_installed(struct service_checker *c, const struct sim_world *worl
     }
 }
 
+/* A copy that cannot catch up stays banned, so that it cannot take over [SPEC 9.24]. */
+static void on_replication_stalled(struct service_checker *c, const struct sim_world *world,
+                                   const struct sim_event *event)
+{
+    (void)world;
+    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
+        const struct scenario_role *role = &c->scenario->roles[i];
+
+        if (role->node == event->node && role->promotable) {
+            note_trouble(c, role->service, event->at);
+        }
+    }
+}
+
 /* Quorum or maintenance mode can keep any service from starting. */
 static void on_cluster_halted(struct service_checker *c, const struct sim_world *world,
                               const struct sim_event *event)
@@ -216,6 +232,7 @@ static void (*const handlers[SIM_EVENTS])(struct service_checker *, const struct
     [SIM_DEMOTION_FAILED] = on_role_failed,
     [SIM_STOP_FAILED] = on_role_failed,
     [SIM_FENCING_FAILED] = on_fencing_failed,
+    [SIM_REPLICATION_STALLED] = on_replication_stalled,
     [SIM_FAILURES_EXPIRED] = on_expired,
     [SIM_BANNED] = on_configured,
     [SIM_RESOURCE_ADDED] = on_configured,

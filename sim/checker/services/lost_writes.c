@@ -1,4 +1,6 @@
-/* Checks that the warning about lost writes is neither false (S74) nor missing (S94). */
+/* Checks that bans protect drained replicas (S103), and that the warning about lost writes is
+ * neither false (S74) nor missing (S94). */
+#include "core/services/agents.h"
 #include "sim/checker/state.h"
 
 /* Returns whether one coordinator could watch the replicas all the time. */
@@ -9,8 +11,8 @@ static bool was_always_watched(const struct sim_checker *c)
            !c->judge.happened[SIM_COORDINATOR_DIED] && !c->judge.happened[SIM_QUORUM_LOST];
 }
 
-/* Returns whether the next run must take some copy for outdated without having seen it: its hold is
- * unconfirmed, or it is left in a run's standby [SPEC 9.24, 9.25]. */
+/* Returns whether the next run must take some copy for outdated without having seen it: it is
+ * banned, or it is left in a run's standby [SPEC 9.24, 9.25]. */
 static bool has_unconfirmed_copy(const struct sim_checker *c)
 {
     for (uint32_t i = 0; i < c->scenario->role_count; i++) {
@@ -21,7 +23,7 @@ static bool has_unconfirmed_copy(const struct sim_checker *c)
         }
         sim_world_role(c->judge.world, i, &role);
         sim_world_node(c->judge.world, c->scenario->roles[i].node, &node);
-        if (role.hold_unconfirmed || node.standby == CAU_STANDBY_OURS) {
+        if (role.banned || node.standby == CAU_STANDBY_OURS) {
             return true;
         }
     }
@@ -52,6 +54,76 @@ static bool has_unclean_primary(const struct sim_checker *c)
     return false;
 }
 
+static void check_promotion(struct sim_checker *c, const struct sim_event *event,
+                            const struct sim_role_truth *role)
+{
+    const struct judged_copy *copy = &c->judged[event->node].copy;
+    bool is_protected = (c->scenario->services[event->value].protection & CAU_PROTECT_BAN) &&
+                        copy->drained_as_replica && !role->waived;
+    if (is_protected && violates(c, RULE_S103, role->promoted_lagging && !copy->lost_writes)) {
+        checker_violation(c, event->at,
+                          "S103: the replica on %s is promoted before it has caught up",
+                          node_name(c, event->node));
+    }
+}
+
+static bool is_measured_replica(const struct sim_checker *c, uint32_t node)
+{
+    bool has_primary = false, has_replica = false;
+    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
+        struct sim_role_truth role;
+        sim_world_role(c->judge.world, i, &role);
+        if (c->scenario->roles[i].promotable && c->scenario->roles[i].probed) {
+            has_primary |= role.promoted;
+            has_replica |= role.node == node && role.state == SIM_ROLE_RUNNING && !role.promoted;
+        }
+    }
+    return has_primary && has_replica;
+}
+
+/* Notes whether a run's standby is what keeps the node's copy from a primary's writes. That is not
+ * so for a stopped copy while an administrator bans it, or while there is no primary, nor for a
+ * primary whose standby ends before it has a successor. */
+static void note_standby(struct sim_checker *c, const struct sim_event *event)
+{
+    struct judged_copy *copy = &c->judged[event->node].copy;
+    bool has_primary = false, runs = false, in_sync = false, may_start = false;
+    bool has_other_primary = false;
+    for (uint32_t i = 0; c->has_replicas && i < c->scenario->role_count; i++) {
+        const struct scenario_role *settings = &c->scenario->roles[i];
+        struct sim_role_truth role;
+        if (!settings->promotable) {
+            continue;
+        }
+        sim_world_role(c->judge.world, i, &role);
+        bool runs_here = role.node == event->node && role.state == SIM_ROLE_RUNNING;
+        has_primary |= role.promoted;
+        has_other_primary |= role.promoted && role.node != event->node;
+        runs |= runs_here;
+        in_sync |= runs_here && role.in_sync;
+        may_start |= !sim_world_is_banned(c->judge.world, settings->service, event->node);
+    }
+    /* A standby without a drain has left the copy running. */
+    if (event->kind == SIM_RESUMED && (in_sync || copy->awaits_successor)) {
+        copy->drained = copy->drained_as_replica = false;
+    } else {
+        copy->drained |= runs || (has_primary && may_start);
+    }
+    copy->awaits_successor = event->kind == SIM_SUSPENDED && has_primary && !has_other_primary;
+}
+
+static bool has_banned_copy(const struct sim_checker *c)
+{
+    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
+        struct sim_role_truth role;
+        sim_world_role(c->judge.world, i, &role);
+        if (role.banned) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void on_replica_changed(struct sim_checker *c, const struct sim_event *event, uint32_t index)
 {
     struct judged_copy *copy = &c->judged[event->node].copy;
@@ -61,15 +133,22 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
         return;
     }
     if (role.promoted && !copy->promoted) {
+        check_promotion(c, event, &role);
+        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+            c->judged[n].copy.awaits_successor = false;
+        }
         /* Replication can be measured only until the primary goes, or its node is unclean. */
         c->judge.promoted_unmeasured |=
             copy->caught_up_at != 0 &&
             (copy->caught_up_at >= c->judge.primary_left_at - checker_slack(c) ||
              copy->primary_was_unclean || c->has_impairments);
         c->judge.promoted_unconfirmed |= c->judge.left_unconfirmed;
-        if (!copy->lost_writes && copy->drained && c->scenario->roles[index].probed &&
-            role.promoted_lagging && c->judge.writes_lost_at == 0 &&
-            c->judge.locked_at != SIM_NEVER) {
+        /* Where no ban is written beforehand, only a witness can know [SPEC 9.25]. */
+        bool can_be_known = was_always_watched(c) ||
+                            (c->scenario->services[event->value].protection & CAU_PROTECT_BAN);
+        if (can_be_known && !copy->lost_writes && copy->drained &&
+            c->scenario->roles[index].probed && role.promoted_lagging &&
+            c->judge.writes_lost_at == 0 && c->judge.locked_at != SIM_NEVER) {
             c->judge.writes_lost_at = event->at;
         }
     } else if (!role.promoted && copy->promoted) {
@@ -84,7 +163,7 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
     if ((copy->lags || lags_from_start) && role.in_sync) {
         copy->caught_up_at = event->at;
         copy->primary_was_unclean = has_unclean_primary(c);
-        copy->drained = false;
+        copy->drained = copy->drained_as_replica = false;
     }
     copy->lags = !role.in_sync;
     copy->promoted = role.promoted;
@@ -104,9 +183,16 @@ void lost_writes_event(struct sim_checker *c, const struct sim_event *event)
         for (uint32_t i = 0; i < service->role_count; i++) {
             on_replica_changed(c, event, service->roles[i]);
         }
+    } else if (event->kind == SIM_RESUMED) {
+        note_standby(c, event);
     } else if (event->kind == SIM_SUSPENDED) {
-        c->judged[event->node].copy.drained = true;
-        if (was_always_watched(c) && violates(c, RULE_S94, is_loss_known(c, event->sent_at))) {
+        note_standby(c, event);
+        c->judged[event->node].copy.drained_as_replica =
+            c->has_replicas &&
+            c->scenario->coordinators[event->coordinator].options.policy.recover_limit_ms > 0 &&
+            is_measured_replica(c, event->node);
+        if (was_always_watched(c) && run_options(c)->policy.recover_limit_ms > 0 &&
+            violates(c, RULE_S94, is_loss_known(c, event->sent_at))) {
             checker_violation(c, event->at, "S94: %s is drained although writes were lost",
                               node_name(c, event->node));
         }
@@ -122,18 +208,23 @@ void lost_writes_check_result(struct sim_checker *c, const struct cau_record *re
     if (violates_unless(c, RULE_S74, is_noted && !may_be_true, unseen)) {
         checker_violation(c, c->now, "S74: LaggingPromoted is noted, but did not happen");
     }
-    /* A hold is what tells a successor that a replica was still catching up. */
+    /* A ban is what tells a successor that a replica was still catching up. */
     const struct cau_policy *policy = &run_options(c)->policy;
-    bool has_holds = policy->recover_limit_ms > 0 && policy->pause != CAU_PAUSE_NO_DRAIN;
     bool sees_cluster = !(result->notes & (CAU_NOTE_NOT_OBSERVED | CAU_NOTE_NO_QUORUM));
-    if (violates_unless(c, RULE_S94, !is_noted && is_loss_known(c, c->now),
-                        has_holds && sees_cluster ? EXEMPT_NONE : unseen)) {
+    if (violates_unless(c, RULE_S94,
+                        policy->recover_limit_ms > 0 && !is_noted && is_loss_known(c, c->now),
+                        sees_cluster ? EXEMPT_NONE : unseen)) {
         checker_violation(c, c->now, "S94: writes were lost, but LaggingPromoted is not noted");
     }
     if (violates(c, RULE_S94,
                  is_noted && result->status == CAU_STATUS_SUCCEEDED &&
                      !(result->notes & CAU_NOTE_RECOVERED))) {
         checker_violation(c, c->now, "S94: the run succeeds although writes may be lost");
+    }
+    bool succeeds = result->status == CAU_STATUS_SUCCEEDED && policy->recover_limit_ms > 0 &&
+                    !run_options(c)->force_recovery && !run_options(c)->what_if;
+    if (succeeds && c->has_replicas && violates(c, RULE_S103, has_banned_copy(c))) {
+        checker_violation(c, c->now, "S103: the run succeeds although a copy is still banned");
     }
     c->judge.writes_lost_at = 0;
     c->judge.left_unconfirmed = has_unconfirmed_copy(c);

@@ -101,8 +101,13 @@ void check_ready_to_begin(struct sim_checker *c, const struct sim_event *event)
 
 void check_unfinished_is_marked(struct sim_checker *c, uint32_t node, sim_nsec now)
 {
-    if (c->run.lockings == 1 && is_left_unfinished(c, node) &&
-        violates(c, RULE_S101, !cau_mark_names_cause(actual_node(c->judge.world, node).mark))) {
+    if (c->run.lockings != 1 || !is_left_unfinished(c, node)) {
+        return;
+    }
+    /* On a node that was marked before, the packages may be those of an unfinished rollback. */
+    uint8_t mark = actual_node(c->judge.world, node).mark;
+    if (violates(c, RULE_S101,
+                 c->nodes[node].was_marked ? mark == CAU_WHY_NONE : !cau_mark_names_cause(mark))) {
         checker_violation(c, now, "S101: %s has unfinished packages, but is not blamed",
                           node_name(c, node));
     }

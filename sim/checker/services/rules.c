@@ -149,7 +149,11 @@ static bool waits_for(const struct service_checker *c, const struct sim_world *w
             service_has_place(c, world, s->roles[i], CAU_NO_NODE, true)) {
             return false;
         }
-        here |= !actual.banned && service_has_place(c, world, s->roles[i], node, false);
+        /* No node returns early for an outdated copy, even if recover_limit 0 leaves it unbanned.
+         */
+        bool is_outdated = actual.banned || (s->protection != 0 && !actual.in_sync);
+
+        here |= !is_outdated && service_has_place(c, world, s->roles[i], node, false);
     }
     return here;
 }

@@ -31,6 +31,7 @@ static bool check_platform(const struct design *design, char **reterr_why)
 static void note_platform(struct strv *notes, const struct campaign *campaign)
 {
     sim_note_inputs(notes, campaign->scenario);
+    sim_note_model(notes, campaign->scenario);
     sim_note_engine(notes, campaign->scenario, campaign_engine(campaign));
 }
 
@@ -80,6 +81,17 @@ void campaign_note_plan(struct strv *notes, const struct design *design)
     note_platform(notes, design->campaign);
 }
 
+static void note_programs(struct strv *notes, const struct campaign *campaign)
+{
+    for (uint32_t i = 0; i < campaign->policy_count; i++) {
+        CAU_OWNED char *path = campaign_program_path(campaign, i);
+        CAU_OWNED char *why = path != NULL ? program_check_file(path) : NULL;
+        if (why != NULL) {
+            strv_addf(notes, "the policy %s cannot run: %s", campaign->policies[i].name, why);
+        }
+    }
+}
+
 /* Options that have less or more effect than the plan's author may expect. */
 static void find_notes(struct strv *notes, const struct design *design)
 {
@@ -106,6 +118,7 @@ static void find_notes(struct strv *notes, const struct design *design)
         scenario_free(scenario);
     }
     note_platform(notes, design->campaign);
+    note_programs(notes, design->campaign);
     if (least < most && design->campaign->policy_count > 1) {
         strv_addf(notes,
                   "max_failed_nodes also sets max_lost_nodes, the number of nodes that may "
@@ -123,6 +136,24 @@ static bool has_same_options(const struct scenario *a, const struct scenario *b)
         }
     }
     return true;
+}
+
+/* A default can depend on a condition, so the current policy may be another one in each case. */
+static void put_current_cells(struct json_writer *json, const struct design *design)
+{
+    json_begin_array(json, "CurrentCells");
+    for (uint32_t cell = 0; cell < design->cells; cell++) {
+        CAU_OWNED char *why = NULL;
+        struct scenario *own =
+            design_rival(design, cell) == NULL ? design_scenario(design, cell, &why) : NULL;
+        struct scenario *current = own != NULL ? design_current(design, cell) : NULL;
+        if (current != NULL && has_same_options(own, current)) {
+            json_put_uint(json, NULL, cell);
+        }
+        scenario_free(own);
+        scenario_free(current);
+    }
+    json_end(json);
 }
 
 /* What the report needs to know: the first cell with the current policy, and the assumed rates. */
@@ -147,6 +178,7 @@ static void put_basis(struct json_writer *json, const struct design *design)
     }
     scenario_free(current);
     json_put_raw(json, "CurrentCell", found != UINT32_MAX ? "%" PRIu32 : "null", found);
+    put_current_cells(json, design);
     json_put_string(json, "Assumed", assumed);
     json_put_bool(json, "HasBadUpdates", has_bad_updates);
 }
@@ -189,7 +221,7 @@ static int check_cell(const struct open_campaign *c, const char *word, struct ce
         .jobs = cau_jobs()};
     ret->checked = before != NULL && after != NULL;
     if (ret->checked && !has_same_options(before, after) &&
-        tune_change_find_loss(&options, before, false, &ret->loss, &why) != 0) {
+        tune_change_find_loss(&options, before, true, &ret->loss, &why) != 0) {
         code = cau_fail("campaign", CAU_EXIT_INTERNAL, "%s", why);
     }
     scenario_free(before);

@@ -1,4 +1,5 @@
 /* caucus campaign: many runs of many cells, and what is needed to trust the table of them. */
+#include "core/cli/run_count.h"
 #include "core/cli/wrap.h"
 #include "core/driver/output.h"
 #include "core/util/jobs.h"
@@ -8,12 +9,15 @@
 #include "scenarios/format/schema.h"
 #include "sim/cmd/campaign/open.h"
 #include "sim/cmd/commands.h"
+#include "sim/cmd/inputs.h"
 #include "sim/study/campaign/parts.h"
 #include "sim/study/campaign/strength.h"
+#include "sim/study/campaign/violations.h"
 #include "sim/study/campaign/work.h"
 
 #include <errno.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <unistd.h>
 
 /* ---- the work ---- */
@@ -22,12 +26,14 @@ struct request {
     const char *plan, *out;
     struct sim_parts parts;
     uint32_t jobs;
+    bool allow_programs;
 };
 
 static void show_progress(void *ctx, uint64_t in, uint64_t most)
 {
     (void)ctx;
-    dprintf(STDERR_FILENO, "\r%" PRIu64 " of at most %" PRIu64 " runs\033[K", in, most);
+    CAU_OWNED char *text = xasprintf("%" PRIu64 " of at most %" PRIu64 " runs", in, most);
+    cau_progress_line(text);
 }
 
 /* The first of them, and how to see it. */
@@ -82,9 +88,7 @@ static int work_on(struct open_campaign *c, const struct request *request)
     char *why = NULL;
     sim_catch_signals();
     int rc = work_run(&work, &end, &why);
-    if (shown) {
-        dprintf(STDERR_FILENO, "\r\033[K");
-    }
+    cau_progress_line(NULL);
     if (rc < 0) {
         return campaign_fail(why);
     }
@@ -178,7 +182,8 @@ static int set_other_runs_aside(const struct request *request)
     CAU_OWNED char *origin = campaign_stored_origin(request->out);
     CAU_OWNED char *own = campaign_own_origin(c.campaign);
     if (columns > 0 && !streq(origin, own)) {
-        difference = xstrdup("another version made this campaign");
+        difference = xasprintf("another version%s made this campaign",
+                               design_has_program(&c.design) ? " of Caucus or of a program" : "");
     } else {
         code = columns < 0 ? campaign_fail(why) : campaign_compare_sample(&c, &difference);
     }
@@ -231,7 +236,8 @@ static int schedule(const struct request *request)
         return cau_fail("campaign", CAU_EXIT_INPUT, "%s: %s", request->out, strerror(errno));
     }
     CAU_OWNED char *plan = xasprintf("%s/plan.json", out);
-    const char *const arguments[] = {"campaign", plan, NULL};
+    const char *const arguments[] = {"campaign", plan,
+                                     request->allow_programs ? ALLOW_PROGRAMS_FLAG : NULL, NULL};
     char **dirs = NULL;
     int code = sim_parts_schedule(&request->parts, out, arguments, &dirs);
     code = code == 0 ? merge(request->out, dirs) : code;
@@ -240,16 +246,20 @@ static int schedule(const struct request *request)
 }
 
 /* The store must be closed, because the report repeats some runs. If it fails, it prints why, and
- * the results are still complete. */
-static void write_report(const char *dir)
+ * the results are still complete. Returns the exit code. */
+static int write_report(const char *dir)
 {
     CAU_OWNED char *path = xasprintf("%s%s", *dir == '-' ? "./" : "", dir);
     const char *const argv[] = {"caucus", "campaign", "report", path, NULL};
     fflush(stdout);
-    if (process_run(&(struct process){argv, .sibling = true}) != 0) {
-        cau_say("campaign", "note: no page was made; `caucus campaign report %s` tries again",
+    int code = process_run(&(struct process){argv, .sibling = true});
+    if (code != 0 && code != 128 + SIGPIPE) {
+        cau_say("campaign",
+                "the runs are stored, but the report is incomplete; `caucus campaign report %s` "
+                "tries again",
                 path);
     }
+    return code == CAU_EXIT_INPUT ? code : 0;
 }
 
 /* What follows when all runs are done. */
@@ -261,19 +271,25 @@ static int conclude(const char *dir, uint32_t jobs)
     if (code != 0) {
         return code;
     }
+    sim_catch_signals();
     int earlier = store_has_runs(c.store, false, &why);
+    int rc =
+        earlier < 0 ? earlier : violations_write(dir, &c.design, c.store, &sim_stop_signal, &why);
     store_close(c.store);
     c.store = NULL;
-    if (earlier < 0) {
+    if (rc < 0) {
         return campaign_fail(why);
+    }
+    if (rc > 0) {
+        cau_say("campaign", "interrupted before the report; repeat the command to resume");
+        return sim_end_by_signal();
     }
     if (earlier > 0) {
         cau_say("campaign", "note: an earlier version made these runs, so they were not simulated "
                             "again to check that all parts come from the same version");
     }
-    sim_catch_signals();
     /* Runs at other rates would count harm that the earlier ones do not. */
-    int rc = earlier > 0 ? 0 : strength_run(dir, &c.design, jobs, &sim_stop_signal, &why);
+    rc = earlier > 0 ? 0 : strength_run(dir, &c.design, jobs, &sim_stop_signal, &why);
     if (rc > 0) {
         cau_say("campaign", "interrupted at other failure rates; repeat the command to resume");
         return sim_end_by_signal();
@@ -281,8 +297,8 @@ static int conclude(const char *dir, uint32_t jobs)
     code = rc < 0 ? cau_say_why("campaign", why, rc == -EFAULT ? CAU_EXIT_INTERNAL : CAU_EXIT_INPUT)
                   : 0;
     cau_jobs_set(jobs); /* the report runs the policy check */
-    write_report(dir);
-    return code;
+    int report_code = write_report(dir);
+    return code != 0 ? code : report_code;
 }
 
 static int run(const struct request *request)
@@ -290,14 +306,17 @@ static int run(const struct request *request)
     char *why = NULL;
     struct open_campaign plan = {0}, c = {0};
     int code = campaign_read_plan(&plan, request->plan, &why) ? 0 : campaign_fail(why);
+    code = code == 0 ? campaign_check_programs(&plan) : code;
     code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
     if (code == 0 && !request->parts.sharded &&
-        (why = cau_output_check_files(request->out, CAU_OUTPUT_CAMPAIGN_REPORT, NULL)) != NULL) {
+        (why = cau_output_check_files(request->out, CAU_OUTPUT_CAMPAIGN_REPORT | CAU_OUTPUT_COMMAND,
+                                      NULL)) != NULL) {
         code = campaign_fail(why);
     }
     if (code == 0 && folder_make(request->out, plan.campaign, &why) != 0) {
         code = campaign_fail(why);
     }
+    signal(SIGPIPE, SIG_IGN); /* a reader that goes away must not cost the report */
     code = code == 0 ? set_earlier_runs_aside(request, plan.campaign) : code;
     code = code == 0 ? set_other_runs_aside(request) : code;
     STRV notes = {0};
@@ -312,6 +331,9 @@ static int run(const struct request *request)
     if (code == 0) {
         CAU_OWNED char *origin = campaign_own_origin(c.campaign);
         code = campaign_record_origin(&c, request->out, origin);
+    }
+    if (code == 0 && !request->parts.sharded) {
+        code = inputs_save_command(request->out, "campaign", "plan.json", "");
     }
     if (code == 0 && !request->parts.scheduled) {
         code = work_on(&c, request);
@@ -333,6 +355,7 @@ static int merge_part(struct open_campaign *c, const struct request *request, co
         return cau_fail("campaign", CAU_EXIT_INPUT, "%s: %s", db, strerror(errno));
     }
     int code = campaign_open(&part, dir);
+    code = code == 0 ? campaign_check_programs(&part) : code;
     int columns = code == 0 ? store_measured_columns(part.store, &why) : 0;
     int earlier = columns > 0 ? store_has_runs(part.store, false, &why) : columns;
     if (earlier < 0) {
@@ -408,6 +431,10 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
     {"--jobs", "N", "number of processes; does not affect the results [one per processor]",
      CAU_FLAG_NUMBER(request, jobs, 1, CAU_JOBS_MAX)},
+    {ALLOW_PROGRAMS_FLAG, NULL,
+     "run the programs that the plan names as deciders; `merge`, `repeat` and `verify` need it "
+     "too. See core/manual/OWN-POLICY.md",
+     CAU_FLAG_TRUTH, CAU_FLAG_AT(request, allow_programs)},
     SIM_PARTS_FLAGS(offsetof(struct request, parts)),
 };
 
@@ -417,6 +444,9 @@ static int execute(void *arguments)
     if (request->parts.scheduled && request->parts.shards > 1) {
         return cau_usage_error(
             "campaign", "--shard: cannot be combined with --scheduler, which runs all parts");
+    }
+    if (request->allow_programs) {
+        campaign_allow_programs();
     }
     return request->out == NULL ? wrong_plan(request->plan, "--out", "a directory must be given")
                                 : run(request);
@@ -463,12 +493,14 @@ static const struct cau_command command = {
         "identical to that in results.db. Without CELL, it also checks the CSV tables. For runs of "
         "an earlier version, it names the columns that it cannot compare.\n"
         "columns\tDescribes the columns of results.csv.\n"
-        "deciders\tLists the other tools that Caucus can be compared with, and their settings.\n"
+        "deciders\tLists the other tools to compare with, and their settings.\n"
         "report\tCompares the policies, and plots a measure against a factor.\n"
         "--help\tAfter `report`, prints the options of that command.",
     .exit_codes =
-        "0 success; 1 runs are missing, or differ from the stored ones; 64 usage error; 65 invalid "
-        "plan, scenario, profile or directory; 70 Caucus violated an invariant or crashed, which "
+        "0 success; 1 runs are missing, or differ from the stored ones; 64 usage error, or a "
+        "program that is not allowed; 65 invalid "
+        "plan, scenario, profile or directory, or a faulty program; 70 Caucus violated an "
+        "invariant or crashed, which "
         "is a bug. `repeat` exits with the code of the simulated run. An interrupted campaign "
         "keeps its finished runs and then terminates with the signal that it received.",
     .word = refuse_plan,
@@ -506,7 +538,8 @@ static const struct subcommand {
     {"deciders", 0, 0, .answer = campaign_cmd_deciders},
 };
 
-/* Only --format is parsed as a flag, because the name of a file may start with a dash. */
+/* Only --format and --allow-programs are parsed as flags, because the name of a file may start with
+ * a dash. */
 static int run_subcommand(const struct subcommand *subcommand, char **args)
 {
     static const struct cau_flag flags[] = {{"--format", "text|json", .kind = CAU_FLAG_SECOND}};
@@ -514,6 +547,10 @@ static int run_subcommand(const struct subcommand *subcommand, char **args)
     STRV format = {0};
     STRV words = {0};
     for (bool is_value = false; *args != NULL; args++) {
+        if (streq(*args, ALLOW_PROGRAMS_FLAG)) {
+            campaign_allow_programs();
+            continue;
+        }
         bool is_format = is_value || starts_with(*args, "--format");
         strv_add(is_format && subcommand->answer != NULL ? &format : &words, *args);
         is_value = streq(*args, "--format");

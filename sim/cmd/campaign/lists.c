@@ -32,8 +32,7 @@ static void begin_item(struct list *list, const char *name, const char *descript
 static void add_column(struct list *list, const char *name, const char *unit,
                        const char *description, bool optional)
 {
-    cau_text_printf(list->text, "%-21s %-8s %s%s\n", name, unit, description,
-                    optional ? "; empty for runs from an earlier version" : "");
+    cau_text_printf(list->text, "%-21s %-8s %s\n", name, unit, description);
     begin_item(list, name, description);
     json_put_string(&list->json, "Unit", *unit != '\0' ? unit : NULL);
     json_put_bool(&list->json, "Optional", optional);
@@ -57,6 +56,8 @@ static void add_columns(struct list *list)
         add_column(list, result_columns[i].name, result_columns[i].unit, result_columns[i].what,
                    i >= RESULT_FIRST_OPTIONAL);
     }
+    cau_text_printf(list->text, "\nRuns of an earlier version may lack the columns from %s on.\n",
+                    result_columns[RESULT_FIRST_OPTIONAL].name);
 }
 
 static void add_decider(struct list *list, const struct rival *decider)

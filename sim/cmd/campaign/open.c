@@ -23,6 +23,31 @@ int campaign_check_cell(const struct open_campaign *c, uint32_t cell)
     return 0;
 }
 
+static bool programs_allowed;
+
+void campaign_allow_programs(void)
+{
+    programs_allowed = true;
+}
+
+int campaign_check_programs(const struct open_campaign *c)
+{
+    for (uint32_t i = 0; i < c->campaign->policy_count; i++) {
+        CAU_OWNED char *path = campaign_program_path(c->campaign, i);
+        if (path != NULL && !programs_allowed) {
+            return cau_fail("campaign", CAU_EXIT_USAGE,
+                            "the policy %s would run the program %s with your privileges; if you "
+                            "trust it, add " ALLOW_PROGRAMS_FLAG,
+                            c->campaign->policies[i].name, path);
+        }
+        char *why = path != NULL ? program_check_file(path) : NULL;
+        if (why != NULL) {
+            return campaign_fail(why);
+        }
+    }
+    return 0;
+}
+
 int campaign_open_plan(struct open_campaign *c, const char *path)
 {
     char *why = NULL;

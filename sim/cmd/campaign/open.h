@@ -19,6 +19,13 @@ int campaign_open_plan(struct open_campaign *c, const char *path); /* without it
 int campaign_check_cell(const struct open_campaign *c, uint32_t cell);
 void campaign_close(struct open_campaign *c);
 
+/* Programs run only after campaign_allow_programs, which the flag calls. A command that may
+ * simulate calls campaign_check_programs first. That returns 0, or an exit code after a message if
+ * the plan has a program that is not allowed or cannot be executed. */
+#define ALLOW_PROGRAMS_FLAG "--allow-programs"
+void campaign_allow_programs(void);
+int campaign_check_programs(const struct open_campaign *c);
+
 /* check.c: reads a plan and checks all its cells. Returns false with a message (malloc'd);
  * campaign_close is due in any case. */
 bool campaign_read_plan(struct open_campaign *c, const char *plan, char **reterr_why);

@@ -4,10 +4,35 @@
 #include "core/caucus.h"
 #include "core/util/file.h"
 #include "core/util/json_write.h"
+#include "core/util/sha256.h"
 #include "sim/cmd/campaign/open.h"
 
 #include <inttypes.h>
 #include <unistd.h>
+
+/* Writes the SHA-256 of each policy's program, if there is any. */
+static void put_programs(struct json_writer *json, const struct campaign *campaign)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < campaign->policy_count; i++) {
+        CAU_OWNED char *path = campaign_program_path(campaign, i);
+        if (path == NULL) {
+            continue;
+        }
+        if (!any) {
+            json_begin_object(json, "Programs");
+            any = true;
+        }
+        size_t size = 0;
+        char digest[SHA256_HEX_SIZE];
+        CAU_OWNED char *bytes = cau_read_path(path, SIZE_MAX / 4, &size);
+        json_put_string(json, campaign->policies[i].name,
+                        bytes != NULL ? sha256_hex(bytes, size, digest) : NULL);
+    }
+    if (any) {
+        json_end(json);
+    }
+}
 
 char *campaign_own_origin(const struct campaign *campaign)
 {
@@ -18,6 +43,7 @@ char *campaign_own_origin(const struct campaign *campaign)
     json_put_uint(&json, "CoreVersion", CAU_CORE_VERSION);
     json_put_raw(&json, "Seed", "\"%" PRIu64 "\"", campaign->seed);
     json_put_string(&json, "Engine", engine_name(campaign_engine(campaign)));
+    put_programs(&json, campaign);
     json_end(&json);
     cau_text_say(&text, "\n");
     return cau_text_take(&text);
@@ -43,9 +69,9 @@ int campaign_record_origin(struct open_campaign *c, const char *dir, const char 
     }
     if (columns > 0) {
         return cau_fail("campaign", CAU_EXIT_INPUT,
-                        "%s: would mix runs of two versions of Caucus; continue with the version "
+                        "%s: would mix runs of two versions of Caucus%s; continue with the version "
                         "that made its runs, or use a new directory",
-                        dir);
+                        dir, design_has_program(&c->design) ? " or of a program" : "");
     }
     CAU_OWNED char *path = xasprintf("%s/" ORIGIN_FILE, dir);
     if (*origin == '\0') {

@@ -59,6 +59,10 @@ static int repeat(const char *dir, uint32_t cell, uint64_t run, const struct rep
     if (code != 0) {
         return code;
     }
+    if (design_rival(&c.design, cell) == &rival_program &&
+        (code = campaign_check_programs(&c)) != 0) {
+        return code;
+    }
     uint32_t runs = c.campaign->runs;
     runs += run >= runs && design_has_strata(&c.design) ? SIM_STRATA_SCANNED_MAX : 0;
     if (run >= runs) {

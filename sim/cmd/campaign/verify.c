@@ -113,6 +113,7 @@ static int make_again(struct check *check, char **reterr_why)
                                       .jobs = 1,
                                       .next = next,
                                       .open = open_cell,
+                                      .explains = design_has_program(&check->c->design),
                                       .took = took};
     int rc = sim_sample_run(&sample, reterr_why);
     if (rc == 0 && check->why != NULL) {
@@ -215,6 +216,9 @@ static int verify(const char *dir, const uint64_t *place, bool as_json)
         check.end = check.cell + 1;
         check.run = place[1];
         code = campaign_check_cell(&c, check.cell);
+    }
+    if (code == 0 && (place == NULL || design_rival(&c.design, check.cell) == &rival_program)) {
+        code = campaign_check_programs(&c);
     }
     if (code != 0) {
         return code;

@@ -1,14 +1,12 @@
 /* See answer.h. */
 #include "sim/cmd/forecast/answer.h"
 
-#include "core/cli/run_count.h"
 #include "sim/study/typical.h"
 
 #define RUNS 200u
 
 int forecast_answer_sample(struct forecast_answer *ret, const struct question *question,
-                           const struct sim_requirements *required, uint32_t runs,
-                           bool with_timeline)
+                           const struct sim_requirements *required, uint32_t runs, bool seeks_fit)
 {
     struct sim_estimate_options *options = &ret->options;
     bool sampled = required->sampled_count > 0;
@@ -19,16 +17,16 @@ int forecast_answer_sample(struct forecast_answer *ret, const struct question *q
         return cau_say_why(question->command, why, CAU_EXIT_INPUT);
     }
     ret->scenario = question->scenario;
+    ret->engine_is_given = question->engine_flag != NULL;
     options->engine = question_engine(question, ret->scenario, &ret->engine_note);
     options->runs = runs > 0 ? runs : sampled ? required_least_runs(options) : RUNS;
-    if (options->runs > RUNS || sampled) {
-        cau_run_count_begin();
-    }
     bool done = (runs > 0 || !sampled || sim_assess_plan(options, &why) == 0) &&
                 forecast_make(&ret->forecast, options, &why) == 0 &&
-                sim_assess_sample(&ret->assessment, options, &ret->forecast.estimate, &why) == 0 &&
-                typical_replay(&ret->forecast, options, with_timeline, &why);
-    cau_run_count_end();
+                sim_assess_sample(&ret->assessment, options, &ret->forecast.estimate, &why) == 0;
+    if (done && seeks_fit) { /* after the replay, SimGrid can no longer be used */
+        forecast_find_fit(ret);
+    }
+    done = done && typical_replay(&ret->forecast, options, &why);
     return done ? 0 : cau_say_why(question->command, why, CAU_EXIT_INTERNAL);
 }
 
@@ -36,13 +34,12 @@ int forecast_answer_make(struct forecast_answer *ret, const struct question *que
                          const struct sim_requirements *required, uint32_t runs)
 {
     char *why = NULL;
-    int code = forecast_answer_sample(ret, question, required, runs, question->out != NULL);
+    bool seeks_fit = !streq(question->subject, "-"); /* `caucus run` keeps its options */
+    int code = forecast_answer_sample(ret, question, required, runs, seeks_fit);
     if (code != 0) {
         return code;
     }
-    cau_run_count_begin();
     bool done = sim_assess_worst(&ret->assessment, &ret->options, required, false, &why) == 0;
-    cau_run_count_end();
     done = done && forecast_worst_make(&ret->worst, &ret->options, &ret->forecast, &why) == 0;
     return done ? 0 : cau_say_why(question->command, why, CAU_EXIT_INTERNAL);
 }
@@ -54,6 +51,7 @@ void forecast_answer_clear(struct forecast_answer *answer)
         forecast_worst_done(&answer->worst);
         forecast_done(&answer->forecast);
         scenario_plan_done(&answer->plan);
+        free(answer->fit.flags);
         free(answer->engine_note);
     }
 }

@@ -7,6 +7,13 @@
 #include "sim/cmd/forecast/worst.h"
 #include "sim/cmd/required.h"
 
+/* Options with which runs would end in time. */
+struct forecast_fit {
+    char *flags;             /* NULL: none were sought; empty: no option helps */
+    double share;            /* of the runs that then finish in time */
+    bool is_enough, is_late; /* is_late: too many that finish do so too late */
+};
+
 struct forecast_answer {
     const struct scenario *scenario;
     const struct sim_requirements *required;
@@ -15,16 +22,16 @@ struct forecast_answer {
     struct forecast forecast;
     struct forecast_worst worst;
     struct sim_assessment assessment;
+    struct forecast_fit fit;
     char *engine_note;
+    bool engine_is_given;
 };
 
 /* Simulates `runs` runs, or a default number if that is 0, and judges the probabilities. Returns 0,
  * or an exit code after a message. Call forecast_answer_clear in any case. */
 int forecast_answer_sample(struct forecast_answer *ret, const struct question *question,
-                           const struct sim_requirements *required, uint32_t runs,
-                           bool with_timeline);
-/* Also searches for the worst case, and judges the other requirements. With --out, the answer has
- * its timeline. */
+                           const struct sim_requirements *required, uint32_t runs, bool seeks_fit);
+/* Also searches for options that fit and for the worst case, and judges the other requirements. */
 int forecast_answer_make(struct forecast_answer *ret, const struct question *question,
                          const struct sim_requirements *required, uint32_t runs);
 void forecast_answer_clear(struct forecast_answer *answer);
@@ -43,7 +50,8 @@ struct forecast_usual {
 };
 struct forecast_usual forecast_usual(const struct scenario *scenario);
 
-/* text.c: how many runs begin in a broken cluster, and how many were added for bad updates. */
+/* text.c: how many runs begin in a broken cluster or outlast the failure trace, and how many were
+ * added for bad updates. */
 void forecast_output_before(struct output *out, const struct sim_estimate *estimate);
 void forecast_output_strata(struct output *out, const struct sim_estimate *estimate);
 
@@ -66,10 +74,21 @@ void forecast_output_data_risk(struct output *out, const struct forecast_answer 
 void forecast_append_duration(struct cau_text *text, const struct forecast_answer *answer);
 void forecast_append_interruptions(struct cau_text *text, const struct forecast_answer *answer);
 
-/* timeline.c: draws the typical run in its first window, or else in the later ones. The answer must
- * have its timeline. If gnuplot fails, the page says so, and so does a note of `command`. */
+/* timeline.c: draws the typical run in its first window, or else in the later ones. A large
+ * cluster gets its nodes done over time first, and all windows later. If a chart cannot be drawn,
+ * the page and a message of `command` say so, and `out` lacks a file unless gnuplot is missing. */
 void forecast_output_timeline(struct output *out, const struct forecast_answer *answer,
                               const char *command, bool first);
+
+/* course.c: the field "Time", and a chart that is drawn in `dir`. The latter returns what
+ * plot_draw does. */
+void forecast_output_time(struct output *out, const struct forecast_answer *answer);
+int forecast_output_nodes_done(struct output *out, const struct forecast_answer *answer,
+                               const char *dir, char **reterr_why);
+
+/* fit.c: sets answer->fit if runs miss their window or a required deadline; the field "To fit". */
+void forecast_find_fit(struct forecast_answer *answer);
+void forecast_output_fit(struct output *out, const struct forecast_answer *answer);
 
 /* page.c: the text of `caucus forecast`, and its page. Each selects its format in `out`. */
 void forecast_output_text(struct output *out, const struct forecast_answer *answer);

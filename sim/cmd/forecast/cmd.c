@@ -1,7 +1,6 @@
-/* `caucus forecast`: what the next run will be like, in a dozen lines, or a table that compares
+/* `caucus forecast`: what the next run will be like, on one screen, or a table that compares
  * values of an option. `caucus run` shows the former before it asks whether to begin. */
 #include "core/cli/options_notes.h"
-#include "core/cli/run_count.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/forecast/answer.h"
@@ -67,12 +66,10 @@ static int run_rows(struct vary_table *table, struct sim_estimate_options option
     uint32_t count = table->vary->row_count;
     bool searches = options.scenario->node_count <= FORECAST_WORST_NODES_MAX;
     options.again.scenario = NULL; /* the command would lack the row's values */
-    cau_run_count_begin();
     int rc = sim_variants_run(table->rows, table->engines, count, options, table->required, &why);
     for (uint32_t i = 0; rc == 0 && searches && i < count; i++) {
         rc = sim_variant_search(&table->rows[i], &options, &why);
     }
-    cau_run_count_end();
     return rc == 0 ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
 }
 
@@ -134,6 +131,7 @@ static int execute(void *arguments)
         request->vary.axis_count > 0 ? CAU_OUTPUT_FORECAST_TABLE : CAU_OUTPUT_FORECAST;
     int code;
     if ((code = question_check_out(question, groups)) != 0 ||
+        (code = required_check_forms(&request->required, question, REQUIRED_WORST_CASES)) != 0 ||
         (code = question_load(question)) != 0 ||
         (code = required_parse(&request->required, question, REQUIRED_WORST_CASES)) != 0 ||
         (code = question_create_out(question, NULL)) != 0) {

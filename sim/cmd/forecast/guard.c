@@ -214,15 +214,24 @@ static void append_wait(struct cau_text *text, const struct scenario *scenario,
     const char *name = cau_name_service(names, wait->service);
     STRV nodes = {0};
     char span[CAU_UNIT_MAX], message[CAU_SENTENCE_MAX];
+    sim_nsec total = 0;
+    bool are_equal = true;
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         if (is_alike(&forecast->waits[i], wait)) {
             strv_add(&nodes, scenario->nodes[i].name);
             listed[i] = true;
+            total += forecast->waits[i].length;
+            are_equal &= forecast->waits[i].length >= wait->length / 4 * 3;
         }
     }
-    cau_text_printf(text, "the run waits %s%s", nodes.count > 1 ? "up to " : "",
+    cau_text_printf(text, "the run waits %s%s", nodes.count > 1 && are_equal ? "up to " : "",
                     forecast_span(wait->length, span));
-    append_names(text, nodes.count > 1 ? " at each of " : " at ", &nodes, "");
+    if (are_equal) {
+        append_names(text, nodes.count > 1 ? " at each of " : " at ", &nodes, "");
+    } else {
+        cau_text_printf(text, " at %s, and %s in all at %u nodes", scenario->nodes[node].name,
+                        forecast_span(total, span), nodes.count);
+    }
     if (nodes.count == 1 && forecast->errors[node] == wait->why) {
         cau_text_say(text, ", without success\n");
     } else if (wait->why == CAU_WHY_SERVICE_RECOVERING && name != NULL) {
@@ -296,8 +305,10 @@ static bool starts_alone(const struct subject *subject)
 static bool has_unknown_catch_up(const struct subject *subject)
 {
     bool waits = has_replicas(subject) ? !has_only_score(subject) : subject->role->probed;
-    return waits && subject->scenario->captured && subject->role->catch_up == 0 &&
-           subject->scenario->measured.runs == 0;
+    /* The captures of 0.7.0 and earlier have 0 in place of a guess. */
+    bool is_old_guess = subject->scenario->captured && subject->scenario->measured.runs == 0 &&
+                        scenario_dist_usual(&subject->role->catch_up) == 0;
+    return waits && (subject->role->catch_up_guessed || is_old_guess);
 }
 
 /* A single primary needs no majority, and dlm uses the cluster's quorum. */

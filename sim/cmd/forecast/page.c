@@ -10,19 +10,34 @@
 #define COMMAND "forecast"
 
 static const struct sheet_box boxes[SHEET_BOXES] = {
-    {"How long it takes", "Duration", NULL, {"Order", "Windows", "Waits", "Based on"}},
+    {"How long it takes",
+     "Duration",
+     NULL,
+     {"Time", "Order", "Windows", "To fit", "Waits", "Based on"}},
     {"What is interrupted", "Downtime", NULL, {"Restarts", "Quorum"}},
-    {"The worst case", "Worst case", "no faults were tried", {"Fencing"}},
+    {"The worst case", "Worst case", "no faults were tried", {"Searched", "Fencing"}},
     {"The risk",
      "Risk",
      "not estimated, because no node is taken out of service",
-     {"Before", "Assumed", "Weighted"}},
+     {"Stops", "Before", "Assumed", "Weighted"}},
 };
 
 static void output_fields(struct output *out, const struct forecast_answer *answer)
 {
+    CAU_TEXT(stops);
     forecast_output_run(out, answer);
+    stops_append_lines(&stops, &answer->forecast.estimate.stops);
+    output_field(out, "Stops", "%s", stops.data);
+    forecast_output_time(out, answer);
+    forecast_output_fit(out, answer);
     output_field(out, "Worst case", "%s", answer->worst.text != NULL ? answer->worst.text : "");
+    if (answer->worst.loss_count > 0) {
+        output_field(out, "Searched",
+                     "%" PRIu64
+                     " permanent faults of nodes and of any sites or witness were tried; "
+                     "`caucus verify` also tries bad updates, short faults and pairs",
+                     answer->worst.tried);
+    }
     forecast_output_fencing(out, answer->options.scenario);
     forecast_output_basis(out, answer);
     forecast_output_strata(out, &answer->forecast.estimate);

@@ -210,7 +210,9 @@ static void say_windows(const struct answer *answer, sim_nsec most)
         cau_text_printf(answer->text, "; %s by %s",
                         has_margin && most == median ? "the run ends" : "90 % finish", end);
     }
-    if (forecast->late > 0) {
+    if (forecast->late > 0 && forecast->late_share.high < 0.001) {
+        cau_text_printf(answer->text, "; less than 0.1 %% of nodes end after their window");
+    } else if (forecast->late > 0) {
         cau_text_printf(answer->text, "; %.1f to %.1f %% of nodes end after their window",
                         100 * forecast->late_share.low, 100 * forecast->late_share.high);
     }
@@ -412,6 +414,12 @@ void forecast_output_before(struct output *out, const struct sim_estimate *estim
 {
     char share[MEASURE_TEXT_MAX];
     CAU_TEXT(text);
+    if (estimate->outlasts_trace.probability > 0) {
+        output_field(
+            out, "Note",
+            "%s of the runs outlast the failure trace, and so meet too few of its failures",
+            format_count(&estimate->outlasts_trace, share));
+    }
     if (estimate->down_before.probability <= 0) {
         return;
     }

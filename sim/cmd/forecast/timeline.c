@@ -177,6 +177,20 @@ static void draw_part(struct part *part, const struct forecast_stretch *turns, u
     draw_services(part);
 }
 
+/* Reports a chart that was not drawn, by the result of plot_draw. That is an error, unless gnuplot
+ * is not installed. */
+static void report_failure(struct output *out, const char *command, int rc, const char *why)
+{
+    if (rc < 0) {
+        output_set_lacks_file(out);
+    }
+    if (rc != 0) {
+        cau_say(command, "%sthe page has no timeline: %s", rc == PLOT_NO_GNUPLOT ? "note: " : "",
+                why);
+        output_paragraph(out, "The timeline could not be drawn: %s.", why);
+    }
+}
+
 static bool output_chart(struct output *out, struct part *part, const char *command,
                          const char *dir, uint32_t number)
 {
@@ -195,19 +209,17 @@ static bool output_chart(struct output *out, struct part *part, const char *comm
             "A typical run against the clock, with time to the right. A lane for each "
             "node shows its steps, and a lane for each interrupted service shows when it "
             "is down. The top lane is the maintenance window, if there is one."};
-    if (chart_draw(&part->chart, plot, "gnuplot", dir, &why) == 0) {
+    int rc = chart_draw(&part->chart, plot, "gnuplot", dir, &why);
+    if (rc == 0) {
         CAU_OWNED char *caption = xasprintf(
             "%s: nodes above the line, interrupted services below it. A node with a tall bar is "
             "out of service.%s",
             title, part->truncated ? " Only the first lanes are shown." : "");
-        int rc = output_figure(out, dir, name, caption);
+        rc = output_figure(out, dir, name, caption);
         why = rc != 0 ? xstrdup(strerror(-rc)) : NULL;
     }
-    if (why != NULL) {
-        cau_say(command, "note: the page has no timeline: %s", why);
-        output_paragraph(out, "The timeline could not be drawn: %s.", why);
-    }
-    return why == NULL;
+    report_failure(out, command, rc, why);
+    return rc == 0;
 }
 
 void forecast_output_timeline(struct output *out, const struct forecast_answer *answer,
@@ -224,7 +236,13 @@ void forecast_output_timeline(struct output *out, const struct forecast_answer *
     const char *tmp = getenv("TMPDIR");
     CAU_OWNED char *dir = xasprintf("%s/caucus-timeline-XXXXXX", tmp != NULL ? tmp : "/tmp");
     bool made = mkdtemp(dir) != NULL, ok = true; /* otherwise drawing fails with a message */
-    for (uint32_t i = 0, drawn = 0; ok && i < MAX(count, 1); i++) {
+    bool is_large = answer->forecast.order_count > LANES_MAX;
+    if (first && is_large) {
+        CAU_OWNED char *why = NULL;
+        int rc = forecast_output_nodes_done(out, answer, dir, &why);
+        report_failure(out, command, rc, why);
+    }
+    for (uint32_t i = 0, drawn = 0; ok && !(first && is_large) && i < MAX(count, 1); i++) {
         struct part part = {.timeline = timeline,
                             .scenario = scenario,
                             .window = i < count ? &windows[i] : NULL,
@@ -240,7 +258,7 @@ void forecast_output_timeline(struct output *out, const struct forecast_answer *
             output_paragraph(out, "This is only the first window; the details show the next ones.");
             break;
         }
-        if (!first && drawn == 0) {
+        if (!first && !is_large && drawn == 0) {
             drawn++;
             continue;
         }

@@ -155,11 +155,7 @@ static int search_and_describe(struct forecast_worst *ret,
         CAU_TEXT(text);
         append_cases(&text, scenario, &worst.cases);
         append_quorum(&text, &collector);
-        cau_text_printf(&text,
-                        "%" PRIu64
-                        " permanent faults of nodes and of any sites or witness were tried; "
-                        "`caucus verify` also tries bad updates, short faults and pairs\n",
-                        collector.tried);
+        ret->tried = collector.tried;
         ret->text = xstrdup(text.data);
     }
     verify_worst_done(&worst);

@@ -22,6 +22,7 @@ struct forecast_loss {
 struct forecast_worst {
     struct forecast_loss *losses; /* by node */
     uint32_t loss_count;          /* 0: no search was made */
+    uint64_t tried;               /* faults */
     char *text;                   /* of the field "Worst case", or NULL */
 };
 

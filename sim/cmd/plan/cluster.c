@@ -164,7 +164,7 @@ int plan_capture_file(struct plan *plan)
 
 static int check(struct plan *plan)
 {
-    STRV argv = make_command(plan, "caucus check --format=json --profile=-", false);
+    STRV argv = make_command(plan, "caucus check --for-plan --format=json --profile=-", false);
     sim_progress_say(&plan->progress, "checking the cluster");
     CAU_AT_END(reply_clear)
     struct reply reply = call(&argv, json_get_string(plan->captured, "Profile", ""));
@@ -176,6 +176,16 @@ static int check(struct plan *plan)
     return 0;
 }
 
+static bool is_part_of_obstacle(const struct plan *plan, const char *text)
+{
+    for (uint32_t i = 0; i < plan->obstacles.count; i++) {
+        if (strstr(plan->obstacles.list[i], text) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether the run has failed for withheld updates, which are no part of the plan. */
 static bool add_failures(struct plan *plan, const char *records)
 {
@@ -185,6 +195,7 @@ static bool add_failures(struct plan *plan, const char *records)
         JSON_OWNED *record = cJSON_ParseWithLength(line, size);
         const cJSON *error = json_get_object(record, "ErrorRecordData");
         const char *detail = json_get_string(error, "Detail", "");
+        detail = is_part_of_obstacle(plan, detail) ? "" : detail;
         if (streq(json_get_string(error, "FullyQualifiedErrorId", ""),
                   cau_word_reason(CAU_WHY_SUSPECT_UPDATE))) {
             withholds = true;

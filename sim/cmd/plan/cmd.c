@@ -7,6 +7,7 @@
 #include "scenarios/format/file.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
+#include "sim/cmd/inputs.h"
 #include "sim/cmd/plan/plan.h"
 #include "sim/run/room.h"
 #include "sim/study/verify/describe.h"
@@ -133,8 +134,9 @@ static int load(struct plan *plan)
         return cau_usage_error(
             PLAN_COMMAND, "--corosync-conf: needs a saved configuration, which %s is not", subject);
     }
-    int code = live || plan->is_file ? load_cluster(plan) : load_scenario(plan);
-    if (code != 0) {
+    int code = required_check_forms(&plan->required, question, REQUIRED_WORST_CASES);
+    if (code != 0 ||
+        (code = live || plan->is_file ? load_cluster(plan) : load_scenario(plan)) != 0) {
         return code;
     }
     const struct cau_options *options = &question->scenario->options;
@@ -331,7 +333,7 @@ static int save(const struct plan *plan, const char *json, const char *page)
     };
     JSON_OWNED *previous = read_previous(plan);
     int code = replace_files(plan->question.out, files, ARRAY_SIZE(files));
-    if (code != 0) {
+    if (code != 0 || (code = inputs_save(&plan->question)) != 0) {
         return code;
     }
     if (previous != NULL && !streq(plan_file_digest(previous), plan_file_digest(plan->json))) {
@@ -353,13 +355,17 @@ static int deliver(struct plan *plan)
     plan_add_simulated_obstacles(plan);
     make_json(plan);
     CAU_OWNED char *json = json_print(plan->json), *text = plan_render_screen(plan);
-    CAU_OWNED char *page = question->out != NULL ? plan_render_page(plan) : NULL;
+    bool lacks_file = false;
+    CAU_OWNED char *page = question->out != NULL ? plan_render_page(plan, &lacks_file) : NULL;
     cau_replace(&json, xasprintf("%s\n", json));
     int code = question->out != NULL ? save(plan, json, page) : 0;
     if (code != 0) {
         return code;
     }
     fputs(question->json ? json : text, stdout);
+    if (lacks_file) {
+        return CAU_EXIT_INPUT;
+    }
     return json_get_bool(plan->json, "Ready") ? 0 : CAU_EXIT_FAILED;
 }
 
@@ -392,7 +398,7 @@ static int execute(void *arguments)
     hide_scripted_faults(plan);
     sim_progress_say(&plan->progress, "simulating the run");
     code =
-        forecast_answer_sample(&plan->answer, &plan->question, &plan->required, plan->runs, true);
+        forecast_answer_sample(&plan->answer, &plan->question, &plan->required, plan->runs, false);
     sim_progress_say(&plan->progress, NULL);
     if (code == 0 && (code = plan_search(plan)) == 0) {
         plan_measure_reach(plan);

@@ -2,6 +2,8 @@
  */
 #include "sim/cmd/plan/plan.h"
 
+#include "scenarios/format/coverage.h"
+
 /* ---- findings ---- */
 
 static bool has_reason(const cJSON *finding, uint8_t why)
@@ -50,21 +52,6 @@ static bool is_excluded(const struct plan *plan, const char *node)
     return false;
 }
 
-/* Does --may-stop name the finding's service? A capture of 0.5.0 has that name only at the end of
- * its message. */
-static bool accepts_loss(const struct cau_options *options, const cJSON *finding)
-{
-    const char *last_word = strrchr(json_get_string(finding, "Message", ""), ' ');
-    const char *service =
-        json_get_string(finding, "Service", last_word != NULL ? last_word + 1 : NULL);
-    for (uint32_t i = 0; i < options->may_stop_count; i++) {
-        if (streq(options->may_stop[i], service)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A scenario's findings were made without options. Does this one hold with those of the plan? Where
  * options or edited votes can lift a refusal, the simulation decides: it has the same guard. */
 static bool still_applies(const struct plan *plan, const cJSON *finding)
@@ -80,8 +67,8 @@ static bool still_applies(const struct plan *plan, const cJSON *finding)
     if (streq(rule, "dlm")) {
         return options->policy.pause == CAU_PAUSE_NO_DRAIN;
     }
-    if (has_reason(finding, CAU_WHY_COPY_WOULD_BE_LOST)) { /* the simulator lacks this rule */
-        return options->policy.pause == CAU_PAUSE_AUTO && !accepts_loss(options, finding);
+    if (scenario_lacks_refusal(plan->question.scenario, finding)) {
+        return true;
     }
     if (starts_with(rule, "drain") &&
         (relaxes_guard || has_reason(finding, CAU_WHY_QUORUM_WOULD_BE_LOST))) {

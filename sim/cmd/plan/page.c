@@ -186,7 +186,8 @@ static void output_worst_case_basis(struct output *out, const struct plan *plan)
     }
     if (guessed && plan->worst.cases.count > 0) {
         output_field(out, "Worst case",
-                     "untimed operations count as quick here, not with their timeouts");
+                     "outages may last longer, because Caucus has not yet timed how long these "
+                     "services take to stop and start");
     }
 }
 
@@ -408,7 +409,7 @@ static struct strv record_summary(const struct plan *plan)
     return fields;
 }
 
-char *plan_render_page(const struct plan *plan)
+char *plan_render_page(const struct plan *plan, bool *ret_lacks_file)
 {
     STRV fields = record_summary(plan);
     OUTPUT *out = output_new("Update plan for cluster %s", plan->question.scenario->cluster);
@@ -420,6 +421,7 @@ char *plan_render_page(const struct plan *plan)
     output_approval(out, plan);
     output_end_box(out);
     output_details(out, plan, &fields);
+    *ret_lacks_file = output_lacks_file(out);
     return output_page(out);
 }
 

@@ -105,7 +105,7 @@ void plan_output_routine(struct output *out, const struct plan *plan, const stru
 
 /* page.c: both are malloc'd. A screen that is too long leaves out minor fields, and names them. */
 char *plan_render_screen(const struct plan *plan);
-char *plan_render_page(const struct plan *plan);
+char *plan_render_page(const struct plan *plan, bool *ret_lacks_file);
 
 static inline const char *plan_plural(size_t count)
 {

@@ -1,5 +1,8 @@
 /* The updates of a plan, each listed once for all nodes that get the same change. */
+#include "core/driver/changes.h"
 #include "sim/cmd/plan/plan.h"
+
+#include "core/driver/advisories.h"
 
 #define NAMES_MAX 4u /* in the summary */
 
@@ -26,8 +29,8 @@ static void add_from_scenario(cJSON *record, const struct scenario *scenario)
 static void add_row(struct strv *rows, const cJSON *record)
 {
     static const char *const keys[] = {
-        "UpdateId", "Plugin",         "PackageName", "PreviousVersion", "Version",
-        "Security", "RebootExpected", "CanUndo",     "UndoObstacle",    "UpdateTitle"};
+        "UpdateId",       "Plugin",  "PackageName",  "PreviousVersion", "Version",    "Security",
+        "RebootExpected", "CanUndo", "UndoObstacle", "UpdateTitle",     "Advisories", "Cves"};
     JSON_OWNED *change = xcheck(cJSON_CreateObject());
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         if (json_get(record, keys[i]) != NULL) {
@@ -109,12 +112,12 @@ static bool is_irreversible(const struct plan *plan, const cJSON *update)
            (plan->captured != NULL || json_get(update, "CanUndo") != NULL);
 }
 
-/* The names of the updates whose member `key` is true; all of them if `key` is NULL. */
+/* The names of the updates whose member `key` is true. */
 static struct strv list_names(const struct plan *plan, const char *key)
 {
     struct strv names = {0};
     JSON_FOR_EACH (update, plan->updates) {
-        if (key == NULL || json_get_bool(update, key)) {
+        if (json_get_bool(update, key)) {
             strv_add_once(&names, name_of(update));
         }
     }
@@ -129,17 +132,6 @@ static void append_names(struct cau_text *text, const struct strv *names)
     if (names->count > NAMES_MAX) {
         cau_text_printf(text, " and %u more", names->count - NAMES_MAX);
     }
-}
-
-static uint32_t count_nodes(const struct plan *plan)
-{
-    STRV nodes = {0};
-    JSON_FOR_EACH (update, plan->updates) {
-        JSON_FOR_EACH (node, json_get(update, "Nodes")) {
-            strv_add_once(&nodes, node->valuestring);
-        }
-    }
-    return nodes.count;
 }
 
 /* Adds the strings of a JSON list, each once. */
@@ -171,17 +163,12 @@ static void output_side_effects(struct output *out, const struct plan *plan)
 
 void plan_output_changes(struct output *out, const struct plan *plan)
 {
-    STRV all = list_names(plan, NULL), security = list_names(plan, "Security");
-    uint32_t nodes = plan->question.scenario->node_count;
+    STRV security = list_names(plan, "Security");
     CAU_TEXT(text);
-    if (all.count > 0) {
-        cau_text_printf(&text, "%u update%s on %u of %u node%s (", all.count,
-                        plan_plural(all.count), count_nodes(plan), nodes, plan_plural(nodes));
-        append_names(&text, &all);
+    cau_changes_append(&text, plan->updates, plan->question.scenario->node_count, NAMES_MAX);
+    if (text.size == 0) {
+        cau_text_say(&text, plan->obstacles.count > 0 ? "none listed" : "no updates");
     }
-    cau_text_say(&text, all.count > 0               ? ")"
-                        : plan->obstacles.count > 0 ? "none listed"
-                                                    : "no updates");
     if (security.count > 0) {
         cau_text_printf(&text, "; %u security fix%s", security.count,
                         security.count == 1 ? "" : "es");
@@ -242,7 +229,11 @@ static void output_row(struct output *out, const struct plan *plan, const cJSON 
         cau_text_say(&remarks, title); /* that of a package only repeats its name and version */
     }
     if (json_get_bool(update, "Security")) {
-        cau_text_item(&remarks, "; ", "security fix");
+        STRV advisories = {0}, cves = {0};
+        add_strings(&advisories, json_get_array(update, "Advisories"));
+        add_strings(&cves, json_get_array(update, "Cves"));
+        CAU_OWNED char *mark = cau_advisories_describe(&advisories, &cves);
+        cau_text_item(&remarks, "; ", "%s", mark);
     }
     if (json_get_bool(update, "RebootExpected")) {
         cau_text_item(&remarks, "; ", "needs a restart");
@@ -269,10 +260,11 @@ void plan_output_updates(struct output *out, const struct plan *plan)
         return;
     }
     output_heading(out, "All updates");
-    output_paragraph(out, plan->captured != NULL
-                              ? "Only these versions are installed. Anything that is published "
-                                "later is left out, and listed in the run's report."
-                              : "A scenario has no package versions.");
+    output_paragraph(
+        out, plan->captured != NULL
+                 ? "Only these versions are installed. Anything that is published "
+                   "later is left out, and listed in the run's report. " CAU_SECURITY_UNKNOWN
+                 : "A scenario has no package versions.");
     output_table(out, "Updates",
                  plan->captured != NULL ? "Update|Old version|New version|Nodes|Remarks"
                                         : "Update|Nodes|Remarks");

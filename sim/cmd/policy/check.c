@@ -1,7 +1,6 @@
 /* caucus policy check: is a profile less safe than an earlier one, or than the defaults? */
 #include "sim/cmd/policy/check.h"
 
-#include "core/cli/run_count.h"
 #include "sim/cmd/commands.h"
 
 #define COMMAND "policy"
@@ -48,7 +47,7 @@ static const struct cau_flag flag_list[] = {
      .take = required_add, .offset = offsetof(struct policy_check, required)},
     {"--fail-on-review", NULL,
      "also fail if an option has changed whose effects lie partly outside the simulation, such as "
-     "a gate, a script or a forced drain",
+     "a gate or a script",
      CAU_FLAG_TRUTH, CAU_FLAG_AT(policy_check, fail_on_review)},
     {"--format", "text|json|junit", "output format [text]", CAU_FLAG_WORD,
      CAU_FLAG_AT(policy_check, format)},
@@ -74,13 +73,12 @@ static int compare(struct checked_scenario *checked)
         return 0;
     }
     char *why = NULL;
-    cau_run_count_begin();
     int rc = tune_change_compare(&checked->change, &checked->options, checked->before, &why);
-    cau_run_count_end();
     if (rc != 0) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
-    const struct sim_evidence evidence = {.took_node_out = checked->change.took_node_out};
+    const struct sim_evidence evidence = {.took_node_out = checked->change.took_node_out,
+                                          .outlasts_trace = checked->change.outlasts_trace};
     bool less_safe = tune_change_count(&checked->change, TUNE_LESS_SAFE) > 0;
     checked->judgement = sim_judge_evidence(
         less_safe, true, less_safe ? "it is less safe" : "it was not found to be less safe",
@@ -168,8 +166,12 @@ static const struct cau_command command = {
         "random runs\tThey have clearly more losses of writes, quorum, services or nodes, more "
         "downtime, or more time without a spare vote or copy.\n"
         "aborts\tA further quarter of the runs do not finish.\n"
-        "checks\tIt sets recover_limit to 0, so that nothing is checked after a node's return.\n\n"
-        "A weakness that both policies have is no failure. If the scenario has no rates for "
+        "checks\tIt sets recover_limit to 0, so that nothing is checked after a node's return, or "
+        "it "
+        "weakens the service guard with drain_only_for_restart or a forced pause.\n\n"
+        "A weakness that both policies have is no failure. If the old policy aborts its runs for "
+        "a time limit that the new one raises, it is compared with that limit raised too. If the "
+        "scenario has no rates for "
         "crashes or bad updates, --assume typical applies.",
     CAU_FLAGS(flag_list),
     .common = "--on --against --limits --require --fail-on-review --format",

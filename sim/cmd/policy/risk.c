@@ -1,7 +1,6 @@
 /* `caucus policy validate` and `caucus policy rare`: the two methods of `caucus forecast
  * --require`, each by itself and with its own details. The first counts runs, the second splits
  * them. */
-#include "core/cli/run_count.h"
 #include "core/util/strv.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
@@ -191,12 +190,10 @@ static int count_runs(struct request *request, const struct scenario *scenario)
                        : sim_runs_needed(required->sampled, required->count, RUNS_LEAST);
     char *why = NULL;
     options.again.decider = request->question.who.rival != NULL ? request->question.decider : NULL;
-    cau_run_count_begin();
     int rc = sim_estimate_make(&estimate, &options, &why);
     if (rc == 0) {
         rc = sim_assess_sample(&request->assessment, &options, &estimate, &why);
     }
-    cau_run_count_end();
     if (rc != 0) {
         return cau_say_why(COMMAND, why,
                            rc == SIM_ESTIMATE_DEFECT ? CAU_EXIT_INTERNAL : CAU_EXIT_INPUT);
@@ -317,9 +314,7 @@ static int split_runs(struct request *request, const struct scenario *scenario)
     options->ladder = request->levels == NULL                 ? sim_ladder_to(&options->what)
                       : strcmp(request->levels, "votes") == 0 ? SIM_LADDER_VOTES
                                                               : SIM_LADDER_FAILURES;
-    cau_run_count_begin();
     int rc = split_and_judge(request, &rare, &why);
-    cau_run_count_end();
     if (rc != 0) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
@@ -357,8 +352,8 @@ static int execute(void *arguments)
     if (first != NULL && strcmp(first, question->over.profile) != 0) {
         cau_say(COMMAND, CAU_FLAG_REPEATED, "--profile", question->over.profile, first);
     }
-    int code = question_load(question);
-    if (code != 0 ||
+    int code = required_check_forms(&request->required, question, REQUIRED_PROBABILITIES);
+    if (code != 0 || (code = question_load(question)) != 0 ||
         (code = required_parse(&request->required, question, REQUIRED_PROBABILITIES)) != 0) {
         return code;
     }

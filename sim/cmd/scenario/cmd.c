@@ -24,7 +24,7 @@ static void find_notes(struct strv *notes, const struct scenario *scenario)
         strv_add(notes, note);
     }
     sim_note_inputs(notes, scenario);
-    if (scenario->role_count > 0 && scenario->place_count == 0) {
+    if (scenario->role_count > 0 && scenario->place_count == 0 && !scenario->patroni.given) {
         strv_addf(notes, "a role moves to the node with the fewest roles; `caucus capture` knows "
                          "where Pacemaker would put it");
     }
@@ -335,6 +335,8 @@ int sim_cmd_scenario(char **argv)
          "address, "
          "and a replica can be promoted while it is behind",
          CAU_FLAG_CALL, NEW, .take = parse_database, .follows = is_database},
+        {"--patroni", NULL, "new: a Patroni cluster, with PostgreSQL and etcd on its nodes",
+         CAU_FLAG_TRUTH, NEW, CAU_FLAG_AT(request, starter.patroni)},
         {"--engine", "simgrid|heap|both", "which engine to test with [both]", CAU_FLAG_WORD, TEST,
          CAU_FLAG_AT(request, engine)},
         {"--format", "text|json",

@@ -15,6 +15,7 @@ struct starter {
     const char *sites; /* their number or names; NULL: not given */
     bool witness, database;
     bool postgresql; /* that is the database */
+    bool patroni;
 };
 int print_starter(const struct starter *starter);
 

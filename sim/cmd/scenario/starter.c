@@ -49,12 +49,6 @@ static void append_node(struct cau_text *text, const struct layout *layout, uint
     cau_text_quote(text, name);
 }
 
-static sim_nsec default_detection(uint32_t nodes)
-{
-    uint64_t token = corosync_token_timeout(COROSYNC_TOKEN_MS, COROSYNC_COEFFICIENT_MS, nodes);
-    return (sim_nsec)(token + corosync_default_consensus(token)) * 1000000;
-}
-
 static void append_cluster(struct cau_text *text, const struct layout *layout, bool witness)
 {
     const char *quorum = "";
@@ -70,7 +64,22 @@ static void append_cluster(struct cau_text *text, const struct layout *layout, b
     cau_text_say(text, "  // With its default timeouts, Corosync notices a lost node after "
                        "\"detection\".\n");
     cau_text_printf(text, "  \"cluster\": {\"name\": \"my-cluster\", \"detection\": \"%s\"%s},\n",
-                    cau_duration_write(default_detection(layout->nodes), detection), quorum);
+                    cau_duration_write(
+                        (sim_nsec)corosync_default_detection(layout->nodes) * 1000000, detection),
+                    quorum);
+}
+
+static void append_patroni_cluster(struct cau_text *text)
+{
+    cau_text_say(text, "  // Patroni's settings, as `patronictl show-config` prints them.\n"
+                       "  // \"synchronous_mode\" is \"off\", \"on\" or \"strict\".\n"
+                       "  \"cluster\": {\"name\": \"my-cluster\", \"patroni\": {\n"
+                       "    \"ttl\": \"30s\", \"loop_wait\": \"10s\", \"retry_timeout\": \"10s\", "
+                       "\"synchronous_mode\": \"off\"}},\n");
+}
+
+static void append_sites(struct cau_text *text, const struct layout *layout)
+{
     for (uint32_t i = 0; i < layout->sites.count; i++) {
         cau_text_say(text, i == 0 ? "  \"sites\": [{\"name\": " : ", {\"name\": ");
         cau_text_quote(text, layout->sites.list[i]);
@@ -78,13 +87,22 @@ static void append_cluster(struct cau_text *text, const struct layout *layout, b
     }
 }
 
-static void append_nodes(struct cau_text *text, const struct layout *layout)
+static void append_node_defaults(struct cau_text *text, bool patroni)
 {
-    uint32_t sites = layout->prefixes.count;
+    if (patroni) {
+        cau_text_say(text, "\n  // A node has one vote if it has an etcd member, and otherwise 0.\n"
+                           "  \"node_defaults\": {\"votes\": 1},\n");
+        return;
+    }
     cau_text_say(text, "\n  // What fencing depends on: \"nothing\" (SBD, a cloud's API), "
                        "\"site_power\" (a power strip,\n"
                        "  // a hypervisor) or \"node_power\" (IPMI or iLO alone).\n"
                        "  \"node_defaults\": {\"fence_needs\": \"nothing\"},\n");
+}
+
+static void append_nodes(struct cau_text *text, const struct layout *layout)
+{
+    uint32_t sites = layout->prefixes.count;
     cau_text_say(text, "\n  // \"count\" repeats an entry, and % is replaced by 1, 2, 3, ...\n"
                        "  \"nodes\": [\n");
     for (uint32_t i = 0; i < sites; i++) {
@@ -119,6 +137,24 @@ static void append_database(struct cau_text *text, const struct layout *layout, 
     }
 }
 
+static void append_patroni_roles(struct cau_text *text, const struct layout *layout)
+{
+    uint32_t count = MIN(COPIES, layout->nodes);
+    cau_text_say(text,
+                 "\n  // One role for each node with Patroni. The promoted one is the primary. "
+                 "A switchover takes\n  // \"demote\" plus \"promote\", and a restarted "
+                 "replica needs \"catch_up\" to be in sync.\n  \"roles\": [\n");
+    for (uint32_t i = 0; i < count; i++) {
+        cau_text_printf(text, "    {\"name\": \"db%u\", \"service\": \"db\", ", i + 1);
+        append_node(text, layout, i);
+        cau_text_printf(text,
+                        ", \"promotable\": true, \"probed\": true,\n     \"demote\": \"1s\", "
+                        "\"promote\": \"1s\", \"catch_up\": \"1m\"%s}%s\n",
+                        i == 0 ? ", \"promoted\": true" : "", i + 1 < count ? "," : "");
+    }
+    cau_text_say(text, "  ],\n");
+}
+
 static void append_roles(struct cau_text *text, const struct layout *layout,
                          const struct starter *starter)
 {
@@ -146,9 +182,19 @@ static void append_scenario(struct cau_text *text, const struct layout *layout,
                        "FILE` and\n// `caucus simulate FILE`. `caucus scenario expand FILE` shows "
                        "all keys with their defaults.\n{\n  \"caucus\": 1,\n  \"name\": "
                        "\"my-cluster\",\n");
-    append_cluster(text, layout, starter->witness);
+    if (starter->patroni) {
+        append_patroni_cluster(text);
+    } else {
+        append_cluster(text, layout, starter->witness);
+    }
+    append_sites(text, layout);
+    append_node_defaults(text, starter->patroni);
     append_nodes(text, layout);
-    append_roles(text, layout, starter);
+    if (starter->patroni) {
+        append_patroni_roles(text, layout);
+    } else {
+        append_roles(text, layout, starter);
+    }
     cau_text_say(text,
                  "\n  // What each node has to install.\n  \"plugins\": [{\"name\": \"apt\"}],\n"
                  "  \"updates\": [{\"id\": \"kernel\", "
@@ -175,8 +221,13 @@ static int print_layout(struct layout *layout, const struct starter *starter)
         return cau_usage_error("scenario", "--nodes: must be at least %u, one for each site",
                                layout->sites.count);
     }
-    if (starter->database && layout->nodes < 2) {
-        return cau_usage_error("scenario", "--database: needs a second node for its replica");
+    if ((starter->database || starter->patroni) && layout->nodes < 2) {
+        return cau_usage_error("scenario", "%s: needs a second node for its replica",
+                               starter->patroni ? "--patroni" : "--database");
+    }
+    if (starter->patroni && starter->witness) {
+        return cau_usage_error("scenario", "--witness: a Patroni cluster has none; add a node "
+                                           "that runs only etcd instead");
     }
     CAU_TEXT(text);
     CAU_OWNED char *why = NULL;

@@ -18,6 +18,7 @@
 #include "sim/cmd/scenario/scenario.h"
 #include "sim/cmd/simulate/aftermath.h"
 #include "sim/cmd/simulate/experiments.h"
+#include "sim/program/program.h"
 #include "sim/run/expect.h"
 #include "sim/run/inputs.h"
 #include "sim/run/paje.h"
@@ -79,8 +80,8 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_WORD, AT(question.engine_flag)},
     {"--decider", "NAME[:SETTING=VALUE,...]",
      "simulate another update tool instead of Caucus; `caucus campaign deciders` lists them. That "
-     "tool ignores the scenario's "
-     "policy",
+     "tool ignores the scenario's policy. program:command=FILE runs your own policy; see "
+     "core/manual/OWN-POLICY.md",
      CAU_FLAG_TEXT, AT(question.decider)},
     {"--no-charts", NULL, "save DIR without the page and charts; `caucus report DIR` adds them",
      CAU_FLAG_TRUTH, AT(no_charts)},
@@ -154,16 +155,31 @@ static char *manifest_of(const struct request *r, const struct scenario *scenari
     return xasprintf("%s\n", text.data);
 }
 
+/* Appends --decider, with the path of a program made absolute. */
+static void append_decider(struct cau_text *text, const struct question *question)
+{
+    const char *word = question->decider, *setting = strstr(word, ":command=");
+    setting = setting != NULL ? setting : strstr(word, ",command=");
+    const char *path = setting != NULL ? strchr(setting, '=') + 1 : NULL;
+    CAU_OWNED char *here = path != NULL && *path != '/' ? realpath(".", NULL) : NULL;
+    CAU_OWNED char *absolute =
+        here != NULL ? xasprintf("%.*s%s/%s", (int)(path - word), word, here, path) : NULL;
+    cau_text_flag(text, "--decider", absolute != NULL ? absolute : word);
+}
+
 /* The command that makes this run again, from the scenario beside it. */
 static char *command_of(const struct request *r)
 {
+    CAU_TEXT(decider);
+    if (r->question.who.rival != NULL) {
+        append_decider(&decider, &r->question);
+    }
     return xasprintf(
         "#!/bin/sh\n# Simulates this run again: sh cmd.sh --out DIR. Set CAUCUS to use another "
         "program.\nexec \"${CAUCUS:-caucus}\" simulate \"$(dirname \"$0\")/scenario.json\" "
-        "--seed %llu --run %llu --engine %s%s%s \"$@\"\n",
+        "--seed %llu --run %llu --engine %s%s \"$@\"\n",
         (unsigned long long)r->question.seed, (unsigned long long)r->run, r->question.engine_flag,
-        r->question.who.rival != NULL ? " --decider " : "",
-        r->question.who.rival != NULL ? r->question.decider : "");
+        decider.data);
 }
 
 static void put_coordinator(struct writer *to, const char *prefix, uint32_t index)
@@ -476,17 +492,19 @@ static bool play(const struct request *r, struct sim_measurement *run, struct ca
     struct sim_show show = {0};
     struct sim_progress progress;
     sim_progress_begin(&progress, STDERR_FILENO);
-    const struct sim_run_options options = {.scenario = r->question.scenario,
-                                            .seed = r->question.seed,
-                                            .run = r->run,
-                                            .engine = engine_from_name(r->question.engine_flag),
-                                            .context_factory = r->factory,
-                                            .watch = watch,
-                                            .decider = rival_decider_ops(&r->question.who),
-                                            .onlooker = r->speed > 0       ? &show.onlooker
-                                                        : progress.fd >= 0 ? &progress.onlooker
-                                                                           : NULL};
+    struct sim_run_options options = {.scenario = r->question.scenario,
+                                      .seed = r->question.seed,
+                                      .run = r->run,
+                                      .engine = engine_from_name(r->question.engine_flag),
+                                      .context_factory = r->factory,
+                                      .watch = watch,
+                                      .decider = rival_decider_ops(&r->question.who),
+                                      .onlooker = r->speed > 0       ? &show.onlooker
+                                                  : progress.fd >= 0 ? &progress.onlooker
+                                                                     : NULL};
+    PROGRAM_RUN *program = program_attach(&options);
     if (!sim_measure_begin(run, options, SIM_MEASURE_ALL, reterr_why)) {
+        program_stop_all();
         return false;
     }
     CAU_OWNED char *bad_update = sim_drawn_describe(&run->drawn);
@@ -499,6 +517,11 @@ static bool play(const struct request *r, struct sim_measurement *run, struct ca
         sim_progress_say(&progress, "simulating");
         sim_measure_finish(run, 0);
         sim_progress_say(&progress, NULL);
+    }
+    program_stop_all();
+    if (program_error(program) != NULL) {
+        *reterr_why = xstrdup(program_error(program));
+        return false;
     }
     return true;
 }
@@ -578,6 +601,12 @@ static int execute(void *request)
             "simulate",
             "--speed: cannot be combined with --decider %s; only Caucus itself has a live view",
             r->question.who.rival->name);
+    }
+    char *why = r->question.who.rival == &rival_program
+                    ? program_check_file(rival_command(&r->question.who))
+                    : NULL;
+    if (why != NULL) {
+        return cau_say_why("simulate", why, CAU_EXIT_INPUT);
     }
     struct scenario *scenario = r->question.scenario;
     scenario->seed = r->question.seed;

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #define KNOB_FLAGS_MAX (2 * TUNE_KNOBS_MAX)
+#define PILOT_RUNS     200u
 
 struct arguments {
     struct question question; /* must be first */
@@ -109,6 +110,31 @@ static const struct cau_flag flag_list[] = {
      .take = refuse_decider},
 };
 
+/* If a requirement seems to fail, adds the options that abort the runs as knobs. */
+static void loosen_causes(struct tune_space *space, const struct arguments *arguments)
+{
+    const struct question *question = &arguments->question;
+    struct sim_estimate_options options = required_options(&arguments->required, question);
+    CAU_AT_END(sim_estimate_done) struct sim_estimate estimate = {0};
+    CAU_OWNED char *why = NULL;
+    options.engine = ENGINE_HEAP;
+    options.runs = PILOT_RUNS;
+    if (options.requirement_count == 0 || sim_estimate_make(&estimate, &options, &why) != 0) {
+        return; /* the search reports any defect */
+    }
+    bool fails = false;
+    for (uint32_t i = 0; i < options.requirement_count; i++) {
+        const struct sim_requirement *one = &options.requirements[i];
+        fails |= !one->own && estimate.required[i].probability >= one->below;
+    }
+    for (size_t i = 0; fails && i < estimate.stops.count; i++) {
+        const char *option = stop_option(estimate.stops.list[i].why);
+        if (option != NULL && estimate.stops.list[i].share >= estimate.aborted.probability / 4) {
+            tune_space_loosen(space, option);
+        }
+    }
+}
+
 static int set_knobs(struct tune_space *space, const struct arguments *arguments)
 {
     const struct sim_over *over = &arguments->question.over;
@@ -124,6 +150,7 @@ static int set_knobs(struct tune_space *space, const struct arguments *arguments
             return cau_usage_error("tune", "%s: %s", holds ? "--hold" : "--vary", why);
         }
     }
+    loosen_causes(space, arguments);
     CAU_OWNED char *why = tune_space_finish(space);
     return why == NULL ? 0 : cau_usage_error("tune", "--vary: %s", why);
 }
@@ -295,7 +322,9 @@ static int execute(void *request)
     struct arguments *arguments = request;
     struct question *question = &arguments->question;
     int code = check_out(question);
-    if (code != 0 || (code = question_load(question)) != 0 ||
+    if (code != 0 ||
+        (code = required_check_forms(&arguments->required, question, REQUIRED_OWN)) != 0 ||
+        (code = question_load(question)) != 0 ||
         (code = required_parse(&arguments->required, question, REQUIRED_OWN)) != 0) {
         return code;
     }

@@ -226,19 +226,23 @@ static void add_banner_of_change(struct output *out, const struct tune *tune, co
     char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
     const char *duration = tune_format_figure(tune, MEASURE_DURATION, tune->best, a);
     const char *loss = tune->trials[tune->best].loss;
-    CAU_OWNED char *warning =
-        loss != NULL ? xasprintf(" " CHOICE_REJECTED, "this change", loss) : xstrdup("");
+    CAU_TEXT(text);
+    cau_text_printf(&text, loss == NULL ? "Use %s: " : "Your limits allow %s: ", flags);
     if (has_current_duration(tune)) {
-        output_banner(out, OUTPUT_NEUTRAL,
-                      "Use %s: runs take %s instead of %s (%s), within all limits.%s", flags,
-                      duration, tune_format_figure(tune, MEASURE_DURATION, 0, b),
-                      tune_objective_name(tune), warning);
+        cau_text_printf(&text, "runs take %s instead of %s (%s), within all limits.", duration,
+                        tune_format_figure(tune, MEASURE_DURATION, 0, b),
+                        tune_objective_name(tune));
     } else {
-        output_banner(out, OUTPUT_NEUTRAL,
-                      "Use %s: runs take %s (%s), within all limits. The current policy aborts too "
-                      "many runs to have such a figure.%s",
-                      flags, duration, tune_objective_name(tune), warning);
+        cau_text_printf(&text,
+                        "runs take %s (%s), within all limits. The current policy aborts too many "
+                        "runs to have such a figure.",
+                        duration, tune_objective_name(tune));
     }
+    if (loss != NULL) {
+        cau_text_printf(&text, " That is a trade, not a recommendation: " CHOICE_REJECTED,
+                        "this change", loss);
+    }
+    output_banner(out, OUTPUT_NEUTRAL, "%s", text.data);
 }
 
 static void add_banner_of_no_change(struct output *out, const struct tune *tune,
@@ -255,6 +259,11 @@ static void add_banner_of_no_change(struct output *out, const struct tune *tune,
                       "No policy was shown to be faster within the limits, but `%s` is safer "
                       "at the same speed.",
                       safer_flags);
+    } else if (!has_current_duration(tune) && tune->trials[0].assessment.verdict == SIM_PASS) {
+        output_banner(out, OUTPUT_NEUTRAL,
+                      "No recommendation: the current policy aborts too many runs, and no other "
+                      "was shown to finish within the limits. `caucus forecast` shows why they "
+                      "stop.");
     } else {
         output_banner(out, OUTPUT_NEUTRAL, "%s", answers[tune->trials[0].assessment.verdict]);
     }
@@ -335,7 +344,8 @@ static void add_rejected(struct output *out, const struct tune *tune)
         }
         output_field(out, "Rejected", "a policy that %s, because %s", gain,
                      tune->trials[fastest].rejected);
-        output_select(out, changes <= SETTINGS_SHOWN ? OUTPUT_BOTH : OUTPUT_PAGE);
+        bool is_only_lead = tune->best == 0 && tune_present_fails(tune);
+        output_select(out, changes <= SETTINGS_SHOWN || is_only_lead ? OUTPUT_BOTH : OUTPUT_PAGE);
         output_field(out, "Rejected", "it has %s", settings.data);
         output_select(out, OUTPUT_BOTH);
     }
@@ -351,6 +361,13 @@ static void add_notes(struct output *out, const struct tune *tune)
 {
     const struct tune_space *space = tune->space;
     CAU_OWNED char *room = tune->best == 0 ? sim_room_note(space->base) : NULL;
+    for (uint32_t k = 0; k < space->count; k++) {
+        const struct cau_option *option = space->knobs[k].option;
+        if (space->causes.has[option - cau_option_table] && space->knobs[k].free) {
+            output_field(out, "Stops", "%s aborts runs of the current policy, so it was varied too",
+                         option->name);
+        }
+    }
     forecast_output_assumptions(out, space->base);
     if (room != NULL) {
         output_field(out, "Note", "%s", room);

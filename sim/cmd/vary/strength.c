@@ -1,7 +1,6 @@
 /* See strength.h. */
 #include "sim/cmd/vary/strength.h"
 
-#include "core/cli/run_count.h"
 #include "core/util/owned.h"
 
 #include <sys/param.h>
@@ -82,9 +81,7 @@ int vary_add_strength(struct output *out, struct vary_table *table,
     options.requirement_count = options.rare = 0;
     options.again.scenario = NULL;
     for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
-        cau_run_count_begin();
         int code = choose_at(table, options, sim_rate_scales[i].factor, &table->strengths[i]);
-        cau_run_count_end();
         if (code != 0) {
             return code;
         }

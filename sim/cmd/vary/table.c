@@ -3,7 +3,6 @@
 
 #include "analysis/tradeoff/tradeoff.h"
 #include "core/cli/options_notes.h"
-#include "core/cli/run_count.h"
 #include "core/util/owned.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/vary/screen.h"
@@ -146,6 +145,7 @@ int vary_table_init(struct vary_table *table, enum engine_id *engine, struct cau
         code = init_row(table, i, engine, notes);
         if (code == 0 && i + 1 == vary->combinations) {
             add_current_values(table);
+            vary_add_held(vary, table->question->scenario);
         }
     }
     if (code == 0) {
@@ -176,6 +176,15 @@ bool vary_table_is_sampled(const struct vary_table *table)
 
 /* ---- the answer ---- */
 
+static void append_held(struct cau_text *text, const struct vary_table *table, uint32_t row,
+                        const char *separator)
+{
+    if (vary_holds_max_lost(table->vary, row)) {
+        cau_text_printf(text, "%smax_lost_nodes=%u", separator,
+                        table->question->scenario->options.policy.max_lost_nodes);
+    }
+}
+
 /* Names a row by the values in which it differs from the choice, and the choice by all of them. */
 static void name_row(struct vary_table *table, uint32_t row)
 {
@@ -183,10 +192,12 @@ static void name_row(struct vary_table *table, uint32_t row)
     CAU_TEXT(name);
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         const char *value = vary_value(vary, row, i);
-        if (row == table->choice || !streq(value, vary_value(vary, table->choice, i))) {
+        if (row == table->choice || vary->axis_count == 1 ||
+            !streq(value, vary_value(vary, table->choice, i))) {
             cau_text_item(&name, " and ", "%s=%s", vary->axes[i].option->name, value);
         }
     }
+    append_held(&name, table, row, " and ");
     strv_add(&table->names, name.data);
     table->rows[row].row.name = table->names.list[row];
 }
@@ -194,35 +205,77 @@ static void name_row(struct vary_table *table, uint32_t row)
 struct row_check {
     struct vary_table *table;
     uint32_t runs;
+    bool is_done[VARY_ROWS_MAX];
     int rc;
     char *why;
 };
 
-static bool check_row(void *ctx, size_t row, bool any_loss)
+/* Checks the change to `scenario`, which is that of the row or a variant of it. It uses the seed of
+ * a plain `caucus policy check`, so that both agree on a loss that is close to its threshold. */
+static bool find_loss(struct row_check *check, size_t row, const struct scenario *scenario,
+                      char **ret_loss)
 {
-    struct row_check *check = ctx;
-    struct vary_table *table = check->table;
+    const struct vary_table *table = check->table;
     const struct question *question = table->question;
-    struct sim_estimate_options options = {.scenario = table->rows[row].scenario,
+    struct sim_estimate_options options = {.scenario = scenario,
                                            .engine = table->engines[row],
-                                           .seed = question->seed,
+                                           .seed = question->scenario->seed,
                                            .runs = check->runs,
                                            .jobs = question->jobs};
-    const struct scenario *current = question->scenario;
     for (uint32_t i = 0; i < table->vary->row_count; i++) {
         if (table->rows[i].row.preferred && table->engines[i] != ENGINE_HEAP) {
             options.engine = table->engines[i];
         }
     }
-    if (check->rc == 0 && !table->rows[row].row.preferred) {
+    if (check->rc == 0) {
         check->rc =
-            tune_change_find_loss(&options, current, any_loss, &table->losses[row], &check->why);
-        table->rows[row].row.loss = table->losses[row];
+            tune_change_find_loss(&options, question->scenario, true, ret_loss, &check->why);
     }
     return check->rc == 0;
 }
 
-/* Chooses among the first `count` rows. `check` may be NULL. */
+static bool check_row(void *ctx, size_t row)
+{
+    struct row_check *check = ctx;
+    struct vary_table *table = check->table;
+    if (!check->is_done[row]) {
+        check->is_done[row] = find_loss(check, row, table->rows[row].scenario, &table->losses[row]);
+        table->rows[row].row.loss = table->losses[row];
+    }
+    return check->is_done[row];
+}
+
+/* Appends the flag that avoids the rejection which the answer names, if that is only due to a
+ * max_lost_nodes that has followed max_failed_nodes. */
+static void append_avoiding_flag(struct cau_text *text, struct row_check *check)
+{
+    const struct vary_table *table = check->table;
+    const struct choice_row *rejected = choice_find_rejected(&table->rule);
+    uint32_t max_lost = table->question->scenario->options.policy.max_lost_nodes, row = 0;
+    if (rejected == NULL || vary_has_option(table->vary, "max_lost_nodes") ||
+        vary_holds_max_lost(table->vary, table->choice)) {
+        return;
+    }
+    while (&table->rows[row].row != rejected) {
+        row++;
+    }
+    if (table->rows[row].scenario->options.policy.max_lost_nodes <= max_lost) {
+        return;
+    }
+    CAU_OWNED char *loss = NULL, *why = NULL, *written = scenario_write(table->rows[row].scenario);
+    CAU_OWNED char *setting = xasprintf("policy.max_lost_nodes=%u", max_lost);
+    const struct scenario_over over = {.settings = &(const char *){setting}, .setting_count = 1};
+    struct scenario *held = scenario_read(written, strlen(written), &over, &why);
+    if (held != NULL && find_loss(check, row, held, &loss) && loss == NULL) {
+        cau_text_printf(text,
+                        " %s is rejected only because it also raises max_lost_nodes; add "
+                        "--max-lost-nodes %u to avoid that.",
+                        rejected->name, max_lost);
+    }
+    scenario_free(held);
+}
+
+/* Chooses among the first `count` rows. */
 static void choose(struct vary_table *table, uint32_t count, struct row_check *check)
 {
     enum sim_verdict best = SIM_FAIL;
@@ -235,11 +288,11 @@ static void choose(struct vary_table *table, uint32_t count, struct row_check *c
     }
     for (uint32_t i = 0; i < count; i++) {
         table->choice_rows[i] = &table->rows[i].row;
+        table->choice_rows[i]->dropped = false;
         table->choice_rows[i]->excluded = table->rows[i].assessment.verdict != best;
         choice_show_columns(&table->rule, table->choice_rows[i]);
     }
-    table->choice = (uint32_t)(check != NULL ? choice_make_checked(&table->rule, check_row, check)
-                                             : choice_make(&table->rule));
+    table->choice = (uint32_t)choice_make_checked(&table->rule, check_row, check);
     strv_clear(&table->names);
     for (uint32_t i = 0; i < count; i++) {
         name_row(table, i);
@@ -264,10 +317,7 @@ static void append_indifference(struct cau_text *text, const struct vary_table *
                     sampled ? ", or by chance" : "");
     const struct sim_variant *chosen = &table->rows[table->choice];
     if (!choice_append_worst_case(text, &table->rule) && chosen->assessment.verdict == SIM_PASS) {
-        cau_text_printf(text,
-                        chosen->row.preferred ? " Keep %s."
-                                              : " Choose %s, which is no worse in any column.",
-                        chosen->row.name);
+        cau_text_printf(text, " Keep %s.", chosen->row.name);
     }
     if (sampled && any_failure && table->rows[0].estimate.runs < FEW_RUNS) {
         cau_text_say(text, " More --runs may show a difference.");
@@ -285,12 +335,25 @@ static void append_answer(struct cau_text *text, const struct vary_table *table)
         eligible += !table->rows[i].row.excluded;
     }
     enum sim_verdict verdict = table->rows[table->choice].assessment.verdict;
+    const struct choice_row *rejected = choice_find_rejected(&table->rule);
+    bool has_better_verdict = false;
+    for (uint32_t i = 0; i < vary->row_count; i++) {
+        has_better_verdict |= table->rows[i].assessment.verdict < verdict;
+    }
+    if (has_better_verdict && rejected != NULL) {
+        cau_text_printf(
+            text,
+            "No change is recommended: the current policy does not meet the "
+            "requirements, and each row that does better costs safety elsewhere. " CHOICE_REJECTED,
+            rejected->name, rejected->loss);
+        return;
+    }
     if (verdict != SIM_PASS) {
         cau_text_printf(text, "No row meets the requirements%s. ",
                         verdict == SIM_FAIL ? "" : " for certain");
     }
     if (choice_all_abort(&table->rule) && vary_table_is_sampled(table)) {
-        cau_text_say(text, "Most runs are aborted in every row; `caucus simulate` shows why. ");
+        cau_text_say(text, "Most runs are aborted in every row. ");
     }
     if (choice_remaining(&table->rule) == vary->row_count) {
         append_indifference(text, table);
@@ -395,8 +458,10 @@ void vary_table_add(struct output *out, const struct vary_table *table, const si
             continue;
         }
         for (uint32_t i = 0; i < vary->axis_count; i++) {
+            CAU_TEXT(held);
+            append_held(&held, table, row, ", ");
             output_cell(out, "%s%s", vary_value(vary, row, i),
-                        table->rows[row].row.preferred && i == 0 ? " (current)" : "")
+                        table->rows[row].row.preferred && i == 0 ? " (current)" : held.data)
                 ->chosen = row == table->choice && i == 0;
         }
         for (uint32_t i = 0; i < count; i++) {
@@ -475,19 +540,48 @@ static void add_gains(struct output *out, const struct vary_table *table)
     output_field(out, "Gain", "%s", gains.data);
 }
 
-static void add_chart(struct output *out, const struct vary_table *table)
+/* Names each row by all of its values. */
+static struct strv list_labels(const struct vary_table *table)
 {
     const struct vary *vary = table->vary;
-    STRV labels = {0};
+    struct strv labels = {0};
     for (uint32_t row = 0; row < vary->row_count; row++) {
         CAU_TEXT(label);
         for (uint32_t i = 0; i < vary->axis_count; i++) {
             cau_text_item(&label, ", ", "%s=%s", vary->axes[i].option->name,
                           vary_value(vary, row, i));
         }
+        append_held(&label, table, row, ", ");
         strv_add(&labels, label.data);
     }
+    return labels;
+}
+
+static void add_stops(struct output *out, const struct vary_table *table)
+{
+    STRV labels = list_labels(table);
+    CAU_TEXT(text);
+    for (uint32_t row = 0; row < labels.count; row++) {
+        stops_append_row(&text, labels.list[row], &table->rows[row].row.stops);
+    }
+    output_field(out, "Stops", "%s", text.data);
+}
+
+static void add_chart(struct output *out, const struct vary_table *table)
+{
+    STRV labels = list_labels(table);
     tradeoff_output(out, &table->rule, labels.list, table->question->out, table->question->command);
+}
+
+/* Has the check rejected a value for which there is a row that keeps max_lost_nodes? */
+static bool needs_held_rows(const struct vary_table *table)
+{
+    const struct vary *vary = table->vary;
+    bool needed = false;
+    for (uint32_t row = vary->row_count - vary->held_count; row < vary->row_count; row++) {
+        needed |= table->rows[vary->rows[row][0]].row.dropped;
+    }
+    return needed;
 }
 
 /* If a row with a current value that was not given wins, the best of the given values is named too.
@@ -496,26 +590,32 @@ int vary_table_decide(struct vary_table *table, uint32_t runs)
 {
     struct row_check check = {.table = table, .runs = runs};
     CAU_TEXT(text);
-    const struct vary *vary = table->vary;
+    struct vary *vary = table->vary;
     CAU_TEXT(among_given);
-    choose(table, vary->combinations, NULL);
-    table->given_choice = table->choice;
-    if (choice_remaining(&table->rule) < vary->combinations) {
-        cau_text_say(&among_given, " Of the values given, the best is ");
-        choice_append_explanation(&among_given, &table->rule, NULL);
+    choose(table, vary->row_count - vary->held_count, &check);
+    if (needs_held_rows(table)) {
+        choose(table, vary->row_count, &check);
+    } else {
+        vary->row_count -= vary->held_count;
+        vary->held_count = 0;
     }
-    cau_run_count_begin();
-    choose(table, vary->row_count, &check);
-    cau_run_count_end();
+    table->given_choice = table->choice;
+    if (table->choice >= vary->combinations) {
+        choose(table, vary->combinations, &check);
+        table->given_choice = table->choice;
+        if (choice_remaining(&table->rule) < vary->combinations &&
+            choice_find_rejected(&table->rule) == NULL) {
+            cau_text_say(&among_given, " Of the values given, the best is ");
+            choice_append_explanation(&among_given, &table->rule, NULL);
+        }
+        choose(table, vary->row_count, &check);
+    }
+    append_answer(&text, table);
+    append_avoiding_flag(&text, &check);
     if (check.rc != 0) {
         return cau_say_why(vary->command, check.why, CAU_EXIT_INTERNAL);
     }
-    append_answer(&text, table);
-    if (table->choice < vary->combinations) {
-        table->given_choice = table->choice;
-    } else if (!table->rows[table->given_choice].row.dropped) {
-        cau_text_say(&text, among_given.data);
-    }
+    cau_text_say(&text, among_given.data);
     table->lead = cau_text_take(&text);
     return 0;
 }
@@ -534,6 +634,7 @@ struct output *vary_table_output(struct vary_table *table)
         output_command(out, "Flags", flags.data);
     }
     add_gains(out, table);
+    add_stops(out, table);
     output_record(out, &table->fields);
     add_free_sides(out, table);
     if (chosen->worst != CAU_NO_NODE) {
@@ -610,6 +711,7 @@ static void put_row(struct json_writer *json, const char *key, const struct vary
     double per_run = row->row.means[MEASURE_HARMED];
     json_put_raw(json, "NodesHarmedPerRun", isnan(per_run) ? "null" : "%.10g", per_run);
     put_intervals(json, &row->row);
+    stops_put_json(json, &row->row.stops);
     json_put_string(json, "Verdict", sim_verdict_words[row->assessment.verdict]);
     required_put_json(json, table->required, &row->assessment, &row->estimate);
     if (row->row.worst.known) {
@@ -661,6 +763,8 @@ int vary_table_answer(const struct vary_table *table, struct output *out, struct
     }
     CAU_OWNED char *screen = vary_shorten(table, output_text(out));
     int code = answer_print(table->question, out, json, "comparison.json", screen);
-    return code != 0 ? code
-                     : sim_verdict_exit_code(table->rows[table->given_choice].assessment.verdict);
+    enum sim_verdict verdict =
+        sim_verdict_worse(table->rows[table->given_choice].assessment.verdict,
+                          table->rows[table->choice].assessment.verdict);
+    return code != 0 ? code : sim_verdict_exit_code(verdict);
 }

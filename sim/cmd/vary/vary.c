@@ -1,7 +1,8 @@
 /* See vary.h. */
 #include "sim/cmd/vary/vary.h"
 
-#include "core/util/json.h"
+#include "core/util/units.h"
+#include "scenarios/format/write.h"
 
 bool vary_has_option(const struct vary *vary, const char *name)
 {
@@ -102,32 +103,19 @@ const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis)
     return vary->shown[axis].list[vary->rows[row][axis]];
 }
 
-/* Writes the scenario with every default filled in, except for the two limits. If max_lost_nodes
- * were given, it would not follow max_failed_nodes as it does for a flag. */
-static char *write_base(const struct scenario *base)
-{
-    CAU_OWNED char *why = NULL, *text = scenario_write(base);
-    JSON_OWNED *root = xcheck(json_parse(text, strlen(text), &why));
-    cJSON *policy = cJSON_GetObjectItemCaseSensitive(root, "policy");
-    if (!base->options.max_failed_nodes_given) {
-        cJSON_DeleteItemFromObjectCaseSensitive(policy, "max_failed_nodes");
-    }
-    if (!base->options.max_lost_nodes_given) {
-        cJSON_DeleteItemFromObjectCaseSensitive(policy, "max_lost_nodes");
-    }
-    return json_print(root);
-}
-
 static struct scenario *read_row(const struct vary *vary, uint32_t row, const struct scenario *base,
                                  char **reterr_why)
 {
-    CAU_OWNED char *text = write_base(base);
+    CAU_OWNED char *text = scenario_write_for_study(base, false);
     STRV settings = {0};
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         if (is_given(vary, row, i)) {
             strv_addf(&settings, "policy.%s=%s", vary->axes[i].option->name,
                       vary->axes[i].values.list[vary->rows[row][i]]);
         }
+    }
+    if (vary_holds_max_lost(vary, row)) {
+        strv_addf(&settings, "policy.max_lost_nodes=%u", base->options.policy.max_lost_nodes);
     }
     const struct scenario_over over = {.settings = (const char *const *)settings.list,
                                        .setting_count = settings.count};
@@ -169,6 +157,23 @@ void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *b
     strv_add(&vary->shown[axis], value);
 }
 
+void vary_add_held(struct vary *vary, const struct scenario *base)
+{
+    const struct cau_policy *policy = &base->options.policy;
+    if (vary->axis_count > 1 || !vary_has_option(vary, "max_failed_nodes") ||
+        base->options.max_lost_nodes_given) {
+        return;
+    }
+    for (uint32_t row = 0; row < vary->combinations; row++) {
+        uint64_t value = 0;
+        if (cau_whole_read(vary_value(vary, row, 0), 0, CAU_NODES_MAX, &value) &&
+            value > policy->max_lost_nodes && value < policy->max_failed_nodes) {
+            vary->rows[vary->row_count++][0] = vary->rows[row][0];
+            vary->held_count++;
+        }
+    }
+}
+
 static void append_flag(struct cau_text *text, const struct cau_option *option, const char *value)
 {
     char flag[CAU_OPTION_FLAG_MAX];
@@ -196,6 +201,10 @@ void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t 
         if (is_given(vary, row, i)) {
             append_flag(text, vary->axes[i].option, vary_value(vary, row, i));
         }
+    }
+    if (vary_holds_max_lost(vary, row)) {
+        cau_text_printf(text, " --max-lost-nodes %u",
+                        question->scenario->options.policy.max_lost_nodes);
     }
 }
 

@@ -15,6 +15,7 @@ struct vary {
     struct strv shown[VARY_OPTIONS_MAX]; /* their values without secrets */
     uint32_t axis_count, row_count;
     uint32_t combinations; /* of the given values; further rows have a current value */
+    uint32_t held_count;   /* the last rows; see vary_add_held */
     uint8_t rows[VARY_ROWS_MAX][VARY_OPTIONS_MAX]; /* indexes into `shown` */
 };
 
@@ -40,6 +41,15 @@ int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *
 
 /* Adds the value that an option has in `base`, and a row for each valid combination with it. */
 void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *base);
+
+/* A value of max_failed_nodes below the current one can raise max_lost_nodes, and be less safe for
+ * that reason alone. Adds a row for each such value in which max_lost_nodes stays as it is. */
+void vary_add_held(struct vary *vary, const struct scenario *base);
+
+static inline bool vary_holds_max_lost(const struct vary *vary, uint32_t row)
+{
+    return row < vary->row_count && row >= vary->row_count - vary->held_count;
+}
 
 /* The value of an option without its secrets; malloc'd. */
 char *vary_format_value(const struct cau_options *options, const struct cau_option *option);

@@ -1,6 +1,7 @@
 /* `caucus verify`: every fault at every moment of the next run, and the worst that comes of it. */
 #include "analysis/verify/cmd.h"
 #include "core/cli/options_notes.h"
+#include "scenarios/format/write.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/cmd/verify/part.h"
@@ -209,11 +210,14 @@ static int give_answer(const struct request *request, struct verify_worst *worst
         output_field(out, "Note",
                      "--out DIR writes a page with a chart, and each case as a scenario");
     }
-    verify_print(question, &answer, root, question->json ? json : output_text(out));
     code = question->out != NULL ? verify_out_write(question, &answer, json) : 0;
     code = code == 0 ? keep_captured(question) : code;
+    verify_print(question, &answer, root, question->json ? json : output_text(out));
     if (code != 0) {
         return code;
+    }
+    if (question->out != NULL && !question->json) {
+        printf("Page       %s/index.html\n", question->out);
     }
     return worst->defect ? CAU_EXIT_INTERNAL : sim_verdict_exit_code(assessment.verdict);
 }
@@ -287,7 +291,8 @@ static int schedule(const struct request *request, const struct verify_search *s
         strv_add(&arguments, request->required.worst[i].text);
     }
     int code = question_create_out(&request->question, "parts");
-    if (code != 0 || (code = verify_out_scenario(&request->question, VERIFY_TASK_FILE)) != 0) {
+    CAU_OWNED char *scenario = scenario_write_redacted(request->question.scenario);
+    if (code != 0 || (code = question_write(&request->question, VERIFY_TASK_FILE, scenario)) != 0) {
         return code;
     }
     return sim_parts_schedule(&request->parts, out, (const char *const *)arguments.list, ret_dirs);
@@ -430,6 +435,7 @@ static int execute(void *arguments)
     int code;
     if ((code = question_check_out(question, output_groups(request))) != 0 ||
         (code = sim_parts_check_scheduler(&request->parts)) != 0 ||
+        (code = required_check_forms(&request->required, question, REQUIRED_WORST_CASES)) != 0 ||
         (code = question_load(question)) != 0) {
         return code;
     }

@@ -1,6 +1,7 @@
 /* The directory of --out: a scenario for each case, the answer as JSON, and the page. */
 #include "analysis/verify/cmd.h"
 #include "scenarios/format/write.h"
+#include "sim/cmd/inputs.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/verify/describe.h"
 
@@ -31,7 +32,7 @@ char *verify_case_scenario(const struct verify_answer *answer, uint32_t index)
 int verify_out_scenario(const struct question *question, const char *name)
 {
     CAU_OWNED char *text = scenario_write_redacted(question->scenario);
-    return question_write(question, name, text);
+    return inputs_save_file(question, name, text);
 }
 
 int verify_out_write(const struct question *question, const struct verify_answer *answer,
@@ -42,7 +43,8 @@ int verify_out_write(const struct question *question, const struct verify_answer
     int code = question_write(question, VERIFY_JSON_FILE, json);
     for (uint32_t i = 0; code == 0 && i < answer->cases->count; i++) {
         CAU_OWNED char *scenario = verify_case_scenario(answer, i);
-        code = question_write(question, verify_case_file(i, name), scenario);
+        code = inputs_save_file(question, verify_case_file(i, name), scenario);
     }
-    return code != 0 ? code : verify_report_write(answer->out, question->json);
+    code = code != 0 ? code : inputs_save(question);
+    return code != 0 ? code : verify_report_write(answer->out, true);
 }

@@ -1,7 +1,6 @@
 /* See assess.h. */
 #include "sim/study/assess/assess.h"
 
-#include "core/cli/run_count.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
 #include "sim/study/stats/measures.h"
@@ -174,9 +173,14 @@ static struct sim_evidence evidence_of(const struct sim_estimate_options *option
                                        const struct sim_estimate *estimate, uint32_t index)
 {
     const struct sim_requirement *requirement = &options->requirements[index];
+    const struct sim_count *count = &estimate->required[index];
+    /* Among the runs that the failure trace covers, the event is at most 1 / covered as likely. */
+    double covered = 1 - estimate->outlasts_trace.probability;
     return (struct sim_evidence){
         .took_node_out = estimate->took_node_out,
         .hides_failure = estimate->hides_failure,
+        .outlasts_trace = covered < 1 && count->high < requirement->below &&
+                          count->high >= requirement->below * covered,
         .needs_rates = true,
         .about_quorum = requirement->event == CAMPAIGN_QUORUM_LOST,
         .about_outcome = result_is_outcome_event(requirement->event),
@@ -381,15 +385,6 @@ struct verify_space_options sim_quick_search(const struct scenario *scenario, ui
                                          .singles_max = QUICK_BUDGET / scenario->node_count};
 }
 
-static void count_run(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
-{
-    (void)ctx;
-    (void)row;
-    (void)done;
-    (void)total;
-    cau_run_count_add();
-}
-
 int sim_assess_worst(struct sim_assessment *assessment, const struct sim_estimate_options *options,
                      const struct sim_requirements *required, bool quick, char **reterr_why)
 {
@@ -404,8 +399,7 @@ int sim_assess_worst(struct sim_assessment *assessment, const struct sim_estimat
                                          .requirements = required->worst,
                                          .requirement_count = required->worst_count,
                                          .required_faults = 1,
-                                         .stop = options->stop,
-                                         .report = count_run};
+                                         .stop = options->stop};
     CAU_AT_END(verify_worst_done) struct verify_worst worst;
     int rc = verify_worst_search(&worst, options->scenario, &space, &search, options->subject,
                                  reterr_why);

@@ -66,6 +66,7 @@ static void summarize(struct sim_variant *variant, const int64_t *down)
     variant->row.runs = variant->estimate.strata.total;
     variant->row.strata = &variant->estimate.strata.stats;
     choice_average(&variant->row);
+    variant->row.stops = variant->estimate.stops;
     variant->row.figures[MEASURE_DURATION] = sim_lengths_figure(&variant->estimate.lengths);
     if (variant->scenario->options.window_count == 0) {
         variant->row.figures[MEASURE_OVERRUN] = NAN;

@@ -37,6 +37,25 @@ static bool anybody_has(const struct design *design, const char *name)
     return false;
 }
 
+/* Adds the settings of a policy, with the path of its program as it can be opened from here. */
+static void add_policy_settings(const struct campaign *campaign, uint32_t policy, struct strv *ret)
+{
+    CAU_OWNED char *program = campaign_program_path(campaign, policy);
+    for (uint32_t i = 0; i < campaign->policies[policy].own_count; i++) {
+        const char *setting = campaign->policies[policy].owns[i];
+        if (program != NULL && starts_with(setting, "command=")) {
+            strv_addf(ret, "command=%s", program);
+        } else {
+            strv_add(ret, setting);
+        }
+    }
+}
+
+bool design_has_program(const struct design *design)
+{
+    return anybody_has(design, "command");
+}
+
 int design_deciders_init(struct design *design, char **reterr_why)
 {
     const struct campaign *campaign = design->campaign;
@@ -49,14 +68,23 @@ int design_deciders_init(struct design *design, char **reterr_why)
             *reterr_why = xasprintf("policies[%" PRIu32 "].decider: %s", p, why);
             return -EINVAL;
         }
-        if (rival_decider_init(&design->deciders[p], policy->decider, policy->owns,
-                               policy->own_count, &why) < 0) {
+        STRV settings = {0};
+        add_policy_settings(campaign, p, &settings);
+        if (rival_decider_init(&design->deciders[p], policy->decider, settings.list, settings.count,
+                               &why) < 0) {
             *reterr_why = xasprintf("policies[%" PRIu32 "].%s", p, why);
             return -EINVAL;
         }
     }
     for (uint32_t f = 0; f < campaign->factor_count; f++) {
         const char *name = varied(&campaign->factors[f]);
+        if (streq(name, "command")) {
+            *reterr_why = xasprintf(
+                "factors[%" PRIu32
+                "].path: a factor cannot vary the command; give each program a policy of its own",
+                f);
+            return -EINVAL;
+        }
         if (name != NULL && !anybody_has(design, name)) {
             *reterr_why =
                 xasprintf("factors[%" PRIu32 "].path: no policy's decider has a setting \"%s\"; "
@@ -85,9 +113,8 @@ static void put(struct strv *owns, const char *text)
 /* As on the command line: a JSON text without its quotes. */
 static char *setting_text(const char *name, const char *value)
 {
-    size_t size = strlen(value);
-    bool text = size >= 2 && value[0] == '"';
-    return xasprintf("%s=%.*s", name, (int)(text ? size - 2 : size), text ? value + 1 : value);
+    CAU_OWNED char *shown = design_shown(value);
+    return xasprintf("%s=%s", name, shown);
 }
 
 /* Returns true if a factor varies any of them. */
@@ -95,11 +122,8 @@ static bool owns_of(const struct design *design, uint32_t cell, struct strv *ret
 {
     const struct campaign *campaign = design->campaign;
     uint32_t index = design_policy(design, cell);
-    const struct campaign_policy *policy = &campaign->policies[index];
     bool any = false;
-    for (uint32_t i = 0; i < policy->own_count; i++) {
-        put(ret, policy->owns[i]);
-    }
+    add_policy_settings(campaign, index, ret);
     for (uint32_t f = 0; f < campaign->factor_count; f++) {
         const char *name = varied(&campaign->factors[f]);
         if (name != NULL && has(design->deciders[index].rival, name)) {

@@ -199,10 +199,10 @@ static int count_points(struct design *design, char **reterr_why)
         *reterr_why = xasprintf("design: has more than %u cells", CAMPAIGN_CELLS_MAX);
         return -EINVAL;
     }
-    if (!can_allocate(points * campaign->factor_count * sizeof *design->places)) {
+    if (points * campaign->factor_count > SCENARIO_PRODUCT_MAX) {
         *reterr_why =
-            xasprintf("design: %" PRIu64 " points of %u factors need more memory than is available",
-                      points, campaign->factor_count);
+            xasprintf("design: %" PRIu64 " points times %u factors exceed the limit of %d", points,
+                      campaign->factor_count, SCENARIO_PRODUCT_MAX);
         return -EINVAL;
     }
     design->points = (uint32_t)points;

@@ -36,6 +36,9 @@ const struct rival_decider *design_decider(const struct design *design, uint32_t
 /* The same as `caucus simulate --decider` takes it, malloc'd. */
 char *design_decider_word(const struct design *design, uint32_t cell);
 
+/* Does a program decide in any cell? */
+bool design_has_program(const struct design *design);
+
 /* The value of a factor in a cell, as JSON text, malloc'd. */
 char *design_value(const struct design *design, uint32_t cell, uint32_t factor);
 

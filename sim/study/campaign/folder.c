@@ -44,24 +44,30 @@ static void add_input(struct inputs *inputs, char *name, char *text, size_t size
     *ARRAY_APPEND(inputs->list, inputs->count) = (struct input){name, text, size};
 }
 
+#define PROGRAM_PREFIX "inputs/program-"
+
 static int gather(struct inputs *inputs, const struct campaign *campaign, char **reterr_why)
 {
-    CAU_OWNED char **profiles = xcalloc(campaign->policy_count, sizeof *profiles);
+    CAU_OWNED char **files = xcalloc(campaign->policy_count, sizeof *files);
     for (uint32_t i = 0; i < campaign->policy_count; i++) {
-        CAU_OWNED char *path = campaign_profile_path(campaign, i);
+        CAU_OWNED char *profile = campaign_profile_path(campaign, i);
+        CAU_OWNED char *program = campaign_program_path(campaign, i);
+        const char *path = profile != NULL ? profile : program, *name = campaign->policies[i].name;
         size_t size = 0;
         if (path != NULL) {
             char *text = cau_read_file(path, &size, reterr_why);
             if (text == NULL) {
                 return -EIO;
             }
-            profiles[i] = xasprintf("inputs/profile-%s", campaign->policies[i].name);
-            add_input(inputs, profiles[i], text, size);
+            files[i] = profile != NULL
+                           ? xasprintf("inputs/profile-%s", name)
+                           : xasprintf(PROGRAM_PREFIX "%s%s", name, strrchr(program, '/'));
+            add_input(inputs, files[i], text, size);
         }
     }
     add_input(inputs, xstrdup("inputs/scenario.json"), xstrdup(campaign->scenario_text),
               strlen(campaign->scenario_text));
-    char *plan = campaign_moved(campaign, "inputs/scenario.json", profiles);
+    char *plan = campaign_moved(campaign, "inputs/scenario.json", files);
     add_input(inputs, xstrdup("plan.json"), plan, strlen(plan));
     return 0;
 }
@@ -100,7 +106,14 @@ static int compare(const char *path, const struct inputs *inputs, char **reterr_
         if (text == NULL) {
             return -EEXIST;
         }
-        if (size != input->size || memcmp(text, input->text, size) != 0) {
+        bool differs = size != input->size || memcmp(text, input->text, size) != 0;
+        if (differs && starts_with(input->name, PROGRAM_PREFIX)) {
+            *reterr_why = xasprintf("%s: the program has changed since this campaign was begun "
+                                    "with %s; use a new directory",
+                                    path, name);
+            return -EEXIST;
+        }
+        if (differs) {
             CAU_OWNED char *member = member_that_differs(text, input->text);
             *reterr_why = xasprintf("%s: contains a campaign with a different plan: %s differs%s",
                                     path, input->name, member);
@@ -109,6 +122,21 @@ static int compare(const char *path, const struct inputs *inputs, char **reterr_
     }
     *reterr_why = cau_output_check_files(path, CAU_OUTPUT_CAMPAIGN, NULL);
     return *reterr_why != NULL ? -EEXIST : 0;
+}
+
+static int put_input(struct cau_rundir *dir, const struct input *input, char **reterr_why)
+{
+    int rc = cau_rundir_put(dir, input->name, input->text, input->size, reterr_why);
+    if (rc != 0 || !starts_with(input->name, PROGRAM_PREFIX)) {
+        return rc;
+    }
+    CAU_OWNED char *path = xasprintf("%s/%s", dir->stage, input->name);
+    struct stat file; /* whoever may read the copy may execute it */
+    if (stat(path, &file) != 0 || chmod(path, file.st_mode | (file.st_mode & 0444) >> 2) != 0) {
+        *reterr_why = xasprintf("%s: %s", path, strerror(errno));
+        return -EIO;
+    }
+    return 0;
 }
 
 static int create(const char *path, const struct inputs *inputs, char **reterr_why)
@@ -127,8 +155,7 @@ static int create(const char *path, const struct inputs *inputs, char **reterr_w
         return rc;
     }
     for (size_t i = 0; rc == 0 && i < inputs->count; i++) {
-        const struct input *input = &inputs->list[i];
-        rc = cau_rundir_put(&dir, input->name, input->text, input->size, reterr_why);
+        rc = put_input(&dir, &inputs->list[i], reterr_why);
     }
     if (rc == 0) {
         return cau_rundir_commit(&dir, reterr_why);
@@ -168,6 +195,7 @@ int folder_set_aside(const char *path, const struct campaign *campaign, char **r
                                  "results.csv",
                                  WEIGHTED_FILE,
                                  ORIGIN_FILE,
+                                 VIOLATIONS_FILE,
                                  FOLDER_DB};
     CAU_OWNED char *earlier = xasprintf("%s/" FOLDER_EARLIER, path);
     int rc = folder_make(earlier, campaign, reterr_why);

@@ -1,10 +1,11 @@
 /* A campaign's directory.
  *
  *     plan.json      the plan, its scenario and profiles found in inputs/
- *     inputs/        the scenario and the profiles as they were
+ *     inputs/        the scenario, the profiles and the programs as they were
  *     results.db     each run that is finished; what a campaign goes on from
  *     results.csv    the same by cell and run, once all of them are
  *     weighted.csv   with the runs that were added for bad updates, if any; see stats/weighted.h
+ *     violations.json  with a program: see violations.h
  *     FOLDER/        both tables at other failure rates; see strength.h
  *     earlier/       a campaign's directory with the results of folder_set_aside */
 #ifndef CAMPAIGN_FOLDER_H

@@ -404,6 +404,7 @@ int work_run(const struct work *work, struct work_end *ret, char **reterr_why)
                                 .stop = work->stop,
                                 .next = next,
                                 .open = open_cell,
+                                .explains = design_has_program(work->design),
                                 .took = took};
     rc = sample_into(work->store, &sample, reterr_why);
     if (rc != 0 || ret->died > 0 || !design_has_strata(work->design)) {

@@ -4,6 +4,7 @@
 
 #include "core/auto_rollback.h"
 #include "core/util/alloc.h"
+#include "sim/run/expect.h"
 #include "sim/run/turns.h"
 
 #include <stdlib.h>
@@ -32,8 +33,9 @@ struct cost_meter {
     struct spare_cost {
         sim_nsec total, since; /* time without a spare copy, summed up to `since` */
         bool exposed, had_spare;
-    } * spares;      /* by service */
-    cau_msec window; /* the end of the last one that was used */
+    } * spares;           /* by service */
+    cau_msec window;      /* the end of the last one that was used */
+    cau_msec first_close; /* of the first window; 0: there is none */
     uint32_t windows, begun, late;
     uint32_t other_standby; /* nodes that run, in the standby of an administrator */
     bool has_other_standby;
@@ -228,6 +230,9 @@ static void count_turn(struct cost_meter *m, const struct cau_plan *plan, cau_ms
 void cost_meter_record(struct cost_meter *m, const struct cau_plan *plan,
                        const struct cau_record *record)
 {
+    if (m->first_close == 0 && plan->window_count > 0) {
+        m->first_close = plan->windows[0].closes;
+    }
     if (record->node == CAU_NO_NODE) {
         return;
     }
@@ -296,5 +301,9 @@ void cost_meter_read(struct cost_meter *m, const struct node_meter *nodes,
     ret->of[RESULT_WINDOWS] = m->windows;
     ret->of[RESULT_BEGUN] = m->begun;
     ret->of[RESULT_LATE] = m->late;
+    cau_msec ended =
+        m->scenario->start_ms + outcome->coordinators[sim_closing(outcome)].ended_at / MSEC;
+    bool is_timed = m->first_close > 0 && ret->of[RESULT_OUTCOME] != RESULT_NOT_ENDED;
+    ret->of[RESULT_PAST_WINDOW] = is_timed ? MAX(ended - m->first_close, 0) : 0;
     ret->of[RESULT_UNPATCHED_TIME] = mean_wait(m, nodes, outcome->end);
 }

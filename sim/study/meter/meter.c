@@ -6,6 +6,7 @@
 #include "sim/run/expect.h"
 
 #include <assert.h>
+#include <math.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -160,6 +161,7 @@ void sim_meter_run_over(struct sim_meter *meter, const struct sim_world *world)
     }
     meter->run_is_over = true;
     meter->run_end = sim_world_now(world);
+    meter->outlasts_trace = sim_world_trace_has_ended(world);
     for (uint32_t i = 0; i < meter->scenario->service_count; i++) {
         meter->services[i].down_at_run_end = meter->services[i].down;
     }
@@ -218,6 +220,17 @@ static void read_outcome(const struct sim_outcome *outcome, struct result *ret)
     ret->hides_failure = sim_hidden_failures(outcome) > 0;
 }
 
+/* A limit on failed or lost nodes only counts them. If they were merely too slow, their timeout is
+ * the reason for which the run was aborted. */
+static enum cau_reason find_stop_reason(const struct sim_meter *meter, enum cau_reason why)
+{
+    enum cau_reason timeout =
+        sim_is_limit_exceeded(why)
+            ? node_meter_find_timeout(&meter->nodes, meter->scenario->node_count)
+            : CAU_WHY_NONE;
+    return timeout != CAU_WHY_NONE ? timeout : why;
+}
+
 void sim_meter_read(struct sim_meter *meter, const struct sim_outcome *outcome, struct result *ret)
 {
     const struct scenario *scenario = meter->scenario;
@@ -230,6 +243,9 @@ void sim_meter_read(struct sim_meter *meter, const struct sim_outcome *outcome, 
     read_outcome(outcome, ret);
     node_meter_read(&meter->nodes, scenario,
                     ret->of[RESULT_OUTCOME] == RESULT_FAILED && !sim_is_limit_exceeded(why), ret);
+    ret->of[RESULT_STOP_REASON] =
+        isinf(result_through(ret)) ? find_stop_reason(meter, why) : CAU_WHY_NONE;
+    ret->of[RESULT_PAST_TRACE] = meter->outlasts_trace;
     service_meter_read(meter->services, scenario->service_count, ret);
     ret->of[RESULT_WRITES_LOST] = meter->writes_lost;
     ret->of[RESULT_QUORUM_LOSSES] = quorum->losses;

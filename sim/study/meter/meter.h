@@ -31,7 +31,7 @@ struct sim_meter {
     uint32_t guessed_out;              /* the most nodes out when a placement was guessed */
     bool guessed;                      /* a placement, because the scenario does not know it */
     uint32_t stale_service; /* this and the next after sim_meter_end: sim_world_stale_promotion() */
-    bool fencing_failed;
+    bool fencing_failed, outlasts_trace;
     bool writes_lost; /* after sim_meter_end: an outdated promotion that is not inherited */
     uint32_t inherited_promotions; /* of outdated replicas */
     bool begun, run_is_over;

@@ -26,6 +26,7 @@ void node_meter_record(struct node_meter *meter, const struct cau_record *record
     node->patched =
         succeeded || record->why == CAU_WHY_EXCLUDED || (node->patched && !record->revised);
     node->tried |= succeeded;
+    node->error = succeeded || record->status == CAU_STATUS_CANCELED ? CAU_WHY_NONE : record->why;
     node->excluded = record->why == CAU_WHY_EXCLUDED && !node->tried;
 }
 
@@ -38,10 +39,36 @@ void node_meter_end(struct node_meter *meter, const struct sim_world *world)
         bool in_standby = state.standby == CAU_STANDBY_OURS;
         bool is_member = scenario->nodes[i].online && scenario->nodes[i].kind == CAU_KIND_MEMBER;
         meter->nodes[i].lost = in_standby || sim_world_is_killed(world, i);
+        meter->nodes[i].is_alive =
+            (state.running || state.power == SIM_BOOT) && !sim_world_is_killed(world, i);
         if (in_standby || (is_member && !state.running)) {
             meter->out_node = meter->out++ == 0 || in_standby ? i : meter->out_node;
         }
     }
+}
+
+static enum cau_reason timeout_of(const struct node_fate *node)
+{
+    if (node->error == CAU_WHY_REBOOT_TIMEOUT || node->error == CAU_WHY_NOT_REJOINED) {
+        return node->is_alive ? CAU_WHY_REBOOT_TIMEOUT : CAU_WHY_NONE;
+    }
+    bool is_timeout =
+        node->error == CAU_WHY_STAGE_TIMEOUT || node->error == CAU_WHY_SUSPEND_TIMEOUT;
+    return is_timeout ? node->error : CAU_WHY_NONE;
+}
+
+enum cau_reason node_meter_find_timeout(const struct node_meter *meter, uint32_t node_count)
+{
+    uint32_t counts[CAU_WHYS] = {0}, failed = 0;
+    enum cau_reason commonest = CAU_WHY_NONE;
+    for (uint32_t i = 0; i < node_count; i++) {
+        enum cau_reason timeout = timeout_of(&meter->nodes[i]);
+        failed += meter->nodes[i].error != CAU_WHY_NONE && !meter->nodes[i].excluded;
+        if (timeout != CAU_WHY_NONE && ++counts[timeout] > counts[commonest]) {
+            commonest = timeout;
+        }
+    }
+    return counts[commonest] > failed / 2 ? commonest : CAU_WHY_NONE;
 }
 
 static bool has_bad_update(const struct scenario *scenario)

@@ -1,14 +1,15 @@
 /* See choice.h. */
 #include "sim/study/stats/choice.h"
 
-#include "core/util/owned.h"
+#include "core/util/strv.h"
 
 #include <math.h>
 #include <string.h>
 
 #define CONFIDENCE        0.99 /* two-sided, of one comparison: a table has dozens */
 /* Losses of writes, quorum and services are rare, so a few runs are all the evidence there is. To
- * overlook them costs more than to choose a slower policy in vain. */
+ * overlook them costs more than to choose a slower policy in vain, but to give up the current
+ * policy takes the usual evidence. */
 #define OUTAGE_CONFIDENCE 0.9
 
 /* ---- criteria ---- */
@@ -91,7 +92,7 @@ bool choice_is_worse(const struct choice *choice, const struct choice_row *a,
     if (criterion == CHOICE_VIOLATIONS) {
         return a->means[criterion] > 0 && b->means[criterion] == 0;
     }
-    bool outage = criterion <= MEASURE_SERVICE_LOST;
+    bool outage = criterion <= MEASURE_SERVICE_LOST && !a->preferred;
     struct stats_interval more =
         choice_difference(a, b, criterion, outage ? OUTAGE_CONFIDENCE : CONFIDENCE);
     return more.low > 0 && measure_matters(measure_for(criterion), more.value, b->means[criterion]);
@@ -116,15 +117,11 @@ static bool is_owed_to_aborts(const struct choice_row *a, const struct choice_ro
                                   b->means[c], b->means[MEASURE_ABORTED]);
 }
 
-/* A small gain is not worth even the suspicion of a loss in a more important criterion. */
+/* Has `a` the better printed figure, and not by chance? The difference may be too small to matter.
+ */
 static bool beats_narrowly(const struct choice *choice, const struct choice_row *a,
                            const struct choice_row *b, size_t criterion)
 {
-    for (size_t rank = 0, c; (c = choice_criterion_at(rank)) != criterion; rank++) {
-        if (compare_printed(choice, b, a, c) < 0 && !is_owed_to_aborts(b, a, c)) {
-            return false;
-        }
-    }
     return compare_printed(choice, a, b, criterion) < 0 &&
            choice_difference(b, a, criterion, CONFIDENCE).low > 0;
 }
@@ -152,14 +149,20 @@ static void rule_out(const struct choice *choice, size_t criterion, bool narrowl
     }
 }
 
+/* Returns the index of the current policy's row, or choice->count. */
+static size_t find_current(const struct choice *choice)
+{
+    size_t i = 0;
+    while (i < choice->count && !choice->rows[i]->preferred) {
+        i++;
+    }
+    return i;
+}
+
 const struct choice_row *choice_current(const struct choice *choice)
 {
-    for (size_t i = 0; i < choice->count; i++) {
-        if (choice->rows[i]->preferred) {
-            return choice->rows[i];
-        }
-    }
-    return NULL;
+    size_t current = find_current(choice);
+    return current < choice->count ? choice->rows[current] : NULL;
 }
 
 size_t choice_count_changes(const struct choice *choice, const struct choice_row *a,
@@ -172,8 +175,8 @@ size_t choice_count_changes(const struct choice *choice, const struct choice_row
     return changes;
 }
 
-/* Orders rows that tie: by their distance from the current policy, by their figures, and at last by
- * their values. */
+/* Orders rows that tie: by their distance from the current policy, and then by their values. Their
+ * figures differ only by chance, and would make the answer depend on the seed. */
 static int compare_tied(const struct choice *choice, const struct choice_row *a,
                         const struct choice_row *b)
 {
@@ -182,9 +185,6 @@ static int compare_tied(const struct choice *choice, const struct choice_row *a,
     if (order == 0 && current != NULL) {
         order = (int)choice_count_changes(choice, a, current) -
                 (int)choice_count_changes(choice, b, current);
-    }
-    for (size_t rank = 0; order == 0 && rank < CHOICE_CRITERIA; rank++) {
-        order = compare_printed(choice, a, b, choice_criterion_at(rank));
     }
     for (size_t k = 0; order == 0 && k < choice->option_count; k++) {
         order = strverscmp(a->settings[k], b->settings[k]);
@@ -201,37 +201,17 @@ bool choice_looks_better(const struct choice *choice, const struct choice_row *a
            measure_matters(measure_for(c), of_b[c] - of_a[c], of_a[c]);
 }
 
-/* Is `a` as good as `b` in every printed figure, and better in one? */
-static bool dominates(const struct choice *choice, const struct choice_row *a,
-                      const struct choice_row *b)
+/* Is `row` better in some criterion by enough to matter? Among many criteria, a smaller gain
+ * appears for one row or another depending on the seed, so it does not justify a change. */
+static bool has_gain(const struct choice *choice, const struct choice_row *row,
+                     const struct choice_row *over)
 {
-    bool better = false;
-    for (size_t c = 0; c < CHOICE_CRITERIA; c++) {
-        int order = compare_printed(choice, a, b, c);
-        if (order > 0) {
-            return false;
-        }
-        better |= order < 0;
-    }
-    return better;
-}
-
-/* Returns the first in the order of ties of those rows that dominate `rival`, or if that is NULL,
- * of those that remain. Returns choice->count if there is none. */
-static size_t find_first(const struct choice *choice, const struct choice_row *rival)
-{
-    size_t first = choice->count;
-    for (size_t i = 0; i < choice->count; i++) {
-        const struct choice_row *row = choice->rows[i];
-        bool qualifies = rival == NULL
-                             ? choice_remains(row)
-                             : !row->excluded && !row->dropped && dominates(choice, row, rival);
-        if (qualifies &&
-            (first == choice->count || compare_tied(choice, row, choice->rows[first]) < 0)) {
-            first = i;
+    for (size_t criterion = 0; criterion < CHOICE_CRITERIA; criterion++) {
+        if (choice_beats(choice, row, over, criterion, false)) {
+            return true;
         }
     }
-    return first;
+    return false;
 }
 
 size_t choice_make(const struct choice *choice)
@@ -246,76 +226,47 @@ size_t choice_make(const struct choice *choice)
     for (size_t step = 0; step < (size_t)2 * CHOICE_CRITERIA; step++) {
         rule_out(choice, choice_criterion_at(step), step >= CHOICE_CRITERIA);
     }
-    size_t best = find_first(choice, NULL);
-    /* Unknown figures can make dominance circular, so the steps are limited. */
-    for (size_t step = 0, next; step < choice->count; step++, best = next) {
-        next = find_first(choice, rows[best]);
-        if (next == choice->count) {
-            break;
+    size_t best = choice->count, current = find_current(choice);
+    for (size_t i = 0; i < choice->count; i++) {
+        if (choice_remains(rows[i]) &&
+            (best == choice->count || compare_tied(choice, rows[i], rows[best]) < 0)) {
+            best = i;
         }
     }
-    rows[best]->beaten_in = CHOICE_CRITERIA;
+    /* The current policy may have lost only narrowly, or to a row that has since lost itself. */
+    if (current < choice->count && !rows[current]->excluded &&
+        !has_gain(choice, rows[best], rows[current])) {
+        best = current;
+        rows[best]->beaten_in = CHOICE_CRITERIA;
+    }
     for (size_t i = 0; i < choice->count; i++) {
         rows[i]->best = rows[best];
     }
     return best;
 }
 
-static bool gains_only_speed(const struct choice *choice, const struct choice_row *row,
-                             const struct choice_row *over)
-{
-    for (size_t c = 0; c < CHOICE_CRITERIA; c++) {
-        if (c != MEASURE_DURATION && choice_beats(choice, row, over, c, false)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Looks for a row that passes the check, and that the rejected one beats only by speed. Returns the
- * rejected one if there is none. */
-static size_t find_slower(const struct choice *choice, size_t rejected, choice_check *check,
-                          void *ctx)
-{
-    struct choice_row **rows = choice->rows;
-    CAU_OWNED size_t *dropped = xcalloc(choice->count, sizeof *dropped);
-    size_t count = 0, eligible = 0;
-    for (size_t i = 0; i < choice->count; i++) {
-        eligible += !rows[i]->excluded && !rows[i]->dropped;
-    }
-    for (size_t best = rejected; count + 1 < eligible;) {
-        rows[best]->dropped = true;
-        dropped[count++] = best;
-        best = choice_make(choice);
-        if (!gains_only_speed(choice, rows[rejected], rows[best]) || !check(ctx, best, true)) {
-            break;
-        }
-        if (rows[best]->loss == NULL) {
-            return best;
-        }
-    }
-    while (count > 0) {
-        rows[dropped[--count]]->dropped = false;
-    }
-    return choice_make(choice);
-}
-
 size_t choice_make_checked(const struct choice *choice, choice_check *check, void *ctx)
 {
-    const struct choice_row *current = choice_current(choice);
-    for (;;) {
+    struct choice_row **rows = choice->rows;
+    size_t eligible = 0, current = find_current(choice);
+    for (size_t i = 0; i < choice->count; i++) {
+        eligible += !rows[i]->excluded;
+    }
+    for (size_t dropped = 0; dropped < eligible; dropped++) {
         size_t best = choice_make(choice);
-        struct choice_row *row = choice->rows[best];
-        bool may_keep =
-            current != NULL && !current->excluded && gains_only_speed(choice, row, current);
-        if (row->preferred || !check(ctx, best, may_keep) || row->loss == NULL) {
+        /* A row that cannot be checked must not win because its rivals can. */
+        if (rows[best]->preferred || (check(ctx, best) ? rows[best]->loss == NULL : dropped == 0)) {
             return best;
         }
-        if (!may_keep) {
-            return find_slower(choice, best, check, ctx);
-        }
-        row->dropped = true;
+        rows[best]->dropped = true;
     }
+    if (current < choice->count) {
+        rows[current]->excluded = false;
+    }
+    for (size_t i = 0; current == choice->count && i < choice->count; i++) {
+        rows[i]->dropped = false;
+    }
+    return choice_make(choice);
 }
 
 size_t choice_remaining(const struct choice *choice)

@@ -3,13 +3,15 @@
  * The caller rules out rows by its requirements. Then each criterion in turn rules out the rows
  * that are worse than another remaining row, by enough to matter and not by chance. A second round
  * does the same for smaller differences, as long as the printed figures show them. The rows that
- * remain tie. Nothing depends on the order of the rows. */
+ * remain tie. The current policy stays unless the winner beats it by enough to matter. Nothing
+ * depends on the order of the rows. */
 #ifndef STATS_CHOICE_H
 #define STATS_CHOICE_H
 
 #include "core/util/text.h"
 #include "sim/study/stats/measures.h"
 #include "sim/study/stats/stats.h"
+#include "sim/study/stats/stops.h"
 
 /* A criterion is an enum measure or one of these two, which only campaigns have. They decide first.
  */
@@ -49,6 +51,7 @@ struct choice_row {
     struct choice_row **cases;         /* the rows that this one averages, or NULL */
     size_t case_count;
     struct choice_worst worst;
+    struct stops stops;
     bool has_exact_harm; /* MEASURE_HARMED does not come from its runs */
     bool excluded;       /* another row has a better verdict on the requirements */
     bool preferred;      /* the current policy: of the rows that tie, the one closest to it wins */
@@ -135,16 +138,15 @@ size_t choice_count_changes(const struct choice *choice, const struct choice_row
 /* The row of the current policy, or NULL. */
 const struct choice_row *choice_current(const struct choice *choice);
 
-/* Returns the index of the chosen row. No other row is as good in all printed figures and better
- * in one. */
+/* Returns the index of the chosen row. */
 size_t choice_make(const struct choice *choice);
 
 /* Asks `policy check` about the change from the current policy to a row, and sets the row's `loss`
- * (lent). `any_loss` is as for tune_change_find_loss. Returns false if it cannot be checked. */
-typedef bool choice_check(void *ctx, size_t row, bool any_loss);
+ * (lent). Returns false if it cannot be checked. */
+typedef bool choice_check(void *ctx, size_t row);
 
-/* As choice_make, but checks the chosen row. One that is rejected is dropped if it gains only speed
- * over the current policy, or over the next best row that passes. */
+/* As choice_make, but drops each winner that the check rejects. If no eligible row passes, the
+ * current policy stays. If no row has that, the result is the first winner, with its `loss`. */
 size_t choice_make_checked(const struct choice *choice, choice_check *check, void *ctx);
 
 static inline bool choice_remains(const struct choice_row *row)

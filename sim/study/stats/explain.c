@@ -88,6 +88,13 @@ size_t choice_find_reasons(const struct choice *choice,
             ret[count - 1] = (struct choice_reason){choice_criterion_at(step), closest[step]};
         }
     }
+    const struct choice_row *current = choice_current(choice);
+    size_t step = current != NULL && count > 0 ? find_step(choice, chosen, current) : STEPS;
+    if (step < STEPS) {
+        ret[1] = count > 1 && ret[1].rival != current ? ret[1] : ret[0];
+        count = ret[1].rival != current && ret[1].criterion != choice_criterion_at(step) ? 2 : 1;
+        ret[0] = (struct choice_reason){choice_criterion_at(step), current};
+    }
     return count;
 }
 
@@ -98,8 +105,9 @@ static void append_reasons(struct cau_text *text, const struct choice *choice, b
     size_t count = choice_find_reasons(choice, reasons);
     for (size_t i = has_own && count > 1; i < count; i++) {
         const struct choice_reason *reason = &reasons[i];
-        cau_text_printf(text, "%s%s than with %s", has_own || i > 0 ? ", and " : ": ",
-                        choice_info(choice, reason->criterion)->better, reason->rival->name);
+        cau_text_printf(text, "%s%s than ", has_own || i > 0 ? ", and " : ": ",
+                        choice_info(choice, reason->criterion)->better);
+        cau_text_printf(text, reason->rival->preferred ? "now" : "with %s", reason->rival->name);
         append_figures(text, choice, choice->rows[0]->best, reason->rival, reason->criterion);
     }
 }
@@ -153,22 +161,17 @@ static void append_price(struct cau_text *text, const struct choice *choice)
     cau_text_say(text, last != chosen ? "." : "");
 }
 
-/* Appends why the check rejects the chosen row, or else the slowest of the dropped ones. */
-static void append_rejection(struct cau_text *text, const struct choice *choice)
+const struct choice_row *choice_find_rejected(const struct choice *choice)
 {
     const struct choice_row *chosen = choice->rows[0]->best, *slowest = NULL;
     for (size_t i = 0; i < choice->count; i++) {
         const struct choice_row *row = choice->rows[i];
-        if (row->dropped &&
+        if (row->dropped && row->loss != NULL &&
             (slowest == NULL || row->means[MEASURE_DURATION] > slowest->means[MEASURE_DURATION])) {
             slowest = row;
         }
     }
-    if (chosen->loss != NULL) {
-        cau_text_item(text, " ", CHOICE_REJECTED, "this change", chosen->loss);
-    } else if (slowest != NULL) {
-        cau_text_item(text, " ", CHOICE_REJECTED, slowest->name, slowest->loss);
-    }
+    return chosen->loss != NULL ? chosen : slowest;
 }
 
 void choice_append_explanation(struct cau_text *text, const struct choice *choice,
@@ -181,7 +184,10 @@ void choice_append_explanation(struct cau_text *text, const struct choice *choic
     append_reasons(text, choice, first_reason != NULL);
     append_ties(text, choice);
     cau_text_say(text, ".");
-    append_rejection(text, choice);
+    const struct choice_row *rejected = choice_find_rejected(choice);
+    if (rejected != NULL) {
+        cau_text_item(text, " ", CHOICE_REJECTED, rejected->name, rejected->loss);
+    }
     append_price(text, choice);
 }
 

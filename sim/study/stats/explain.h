@@ -12,8 +12,8 @@ struct choice_reason {
 
 #define CHOICE_REASONS_MAX 2u
 
-/* Finds the most important reason, and the one that decided against the runner-up. Returns their
- * number. */
+/* Finds the gain over the current policy, or else the most important reason, and then the one that
+ * decided against the runner-up. Returns their number. */
 size_t choice_find_reasons(const struct choice *choice,
                            struct choice_reason ret[CHOICE_REASONS_MAX]);
 
@@ -24,6 +24,10 @@ bool choice_quotes_means(const struct choice_row *better, const struct choice_ro
 
 /* A sentence about a change, and the loss for which it is rejected. */
 #define CHOICE_REJECTED "`caucus policy check` rejects %s, because %s."
+
+/* Returns the row whose rejection an answer names: the chosen one, or else the slowest of those
+ * that were dropped. NULL if the check has rejected none. */
+const struct choice_row *choice_find_rejected(const struct choice *choice);
 
 /* Appends "NAME: REASONS. REJECTION. But PRICE." `first_reason` is the caller's own, or NULL. */
 void choice_append_explanation(struct cau_text *text, const struct choice *choice,

@@ -5,4 +5,7 @@
 
 #define ORIGIN_FILE "origin.json"
 
+/* Only in a campaign with a program: an object from "CELL/RUN" to that run's first violation. */
+#define VIOLATIONS_FILE "violations.json"
+
 #endif

@@ -1,5 +1,7 @@
 #include "sim/study/stats/result.h"
 
+#include "core/driver/words.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -52,6 +54,8 @@ void result_print(FILE *file, enum result_column column, int64_t value)
         fputs(result_outcome_words[value], file);
     } else if (type == RESULT_HASH) {
         fprintf(file, "%016" PRIx64, (uint64_t)value);
+    } else if (type == RESULT_REASON && value != RESULT_NONE) {
+        fputs(cau_word_reason((uint8_t)value), file);
     } else if (value != RESULT_NONE) {
         fprintf(file, "%" PRId64, value);
     }
@@ -74,6 +78,10 @@ bool result_read(enum result_column column, const char *text, int64_t *ret)
         *ret = RESULT_NONE;
         return type != RESULT_HASH;
     }
+    if (type == RESULT_REASON) {
+        *ret = cau_word_find(&cau_words_reason, text, strlen(text));
+        return *ret >= 0;
+    }
     *ret = type == RESULT_HASH ? (int64_t)strtoull(text, &end, 16) : strtoll(text, &end, 10);
     return errno == 0 && *end == '\0';
 }
@@ -86,6 +94,8 @@ void result_put_json(struct json_writer *json, const char *key, const struct res
         int64_t value = result->of[i];
         if (column->type == RESULT_WORD) {
             json_put_string(json, column->name, result_outcome_words[value]);
+        } else if (column->type == RESULT_REASON && value != RESULT_NONE) {
+            json_put_string(json, column->name, cau_word_reason((uint8_t)value));
         } else if (column->type == RESULT_HASH) {
             json_put_raw(json, column->name, "\"%016" PRIx64 "\"", (uint64_t)value);
         } else {

@@ -83,7 +83,14 @@
     X(NO_QUORUM_BEFORE, "no_quorum_before", "", NUMBER, NULL, 1,                                   \
       "1 if such faults alone cost quorum; that loss and its outages count in no other column")    \
     X(WRITES_LOST, "writes_lost", "", NUMBER, NULL, 1,                                             \
-      "1 if an outdated replica was promoted, which loses the writes that it has missed")
+      "1 if an outdated replica was promoted, which loses the writes that it has missed")          \
+    X(PAST_WINDOW, "past_window_ms", "ms", NUMBER, NULL, 1,                                        \
+      "time from the close of the first window to the end of the run; 0 if it has ended by then")  \
+    X(STOP_REASON, "stop_reason", "", REASON, NULL, 1,                                             \
+      "why the run was aborted, such as MaxLostNodesExceeded, or the timeout by which too many "   \
+      "slow nodes failed; None if it finished or did not end")                                     \
+    X(PAST_TRACE, "outlasts_trace", "", NUMBER, NULL, 1,                                           \
+      "1 if the scenario's failure trace ended before the run did")
 /* clang-format on */
 
 #define RESULT_ID(id, name, unit, type, mean, per, what) RESULT_##id,
@@ -102,7 +109,7 @@ enum result_column { RESULT_LIST(RESULT_ID) RESULT_COLUMNS };
  * the CSV files, and the column's name gets this suffix. */
 #define RESULT_SUFFIX ".result"
 
-enum result_type { RESULT_NUMBER, RESULT_WORD, RESULT_HASH };
+enum result_type { RESULT_NUMBER, RESULT_WORD, RESULT_HASH, RESULT_REASON };
 
 struct result_column_info {
     const char *name, *unit, *what;

@@ -1,8 +1,8 @@
 /* See change.h. */
 #include "sim/study/tune/change.h"
 
-#include "core/cli/run_count.h"
 #include "core/util/owned.h"
+#include "sim/study/axis.h"
 #include "sim/study/timing.h"
 #include "sim/study/tune/limit.h"
 
@@ -43,7 +43,8 @@ struct side {
     uint32_t handed_out;
     struct tune_pairs pairs[MEASURES]; /* of the other policy's runs and these */
     struct sim_lengths lengths;
-    bool took_node_out; /* in any run */
+    bool took_node_out;  /* in any run */
+    uint32_t past_trace; /* runs that outlast the failure trace */
     struct sim_harm harm;
     struct tune_faults faults;
     char *risks[TUNE_RISKS]; /* that the other policy does not have */
@@ -55,6 +56,9 @@ struct pair {
     struct side sides[SIDES];
     struct sim_estimate_options options;
     uint32_t first, end; /* the runs of the current block */
+    /* If the old side is a repaired version of the old policy; see simulate_pair. */
+    struct scenario *repaired;
+    double unrepaired_aborts;
 };
 
 static void pair_init(struct pair *ret, const struct sim_estimate_options *options,
@@ -78,6 +82,7 @@ static void pair_clear(struct pair *pair)
         }
         sim_view_done(&side->scenario);
     }
+    scenario_free(pair->repaired);
 }
 
 /* ---- simulating ---- */
@@ -113,9 +118,9 @@ static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct resul
         return false;
     }
     side->block[run - pair->first] = *result;
+    side->past_trace += result->of[RESULT_PAST_TRACE] > 0;
     side->took_node_out |= result->took_node_out;
     sim_lengths_add(&side->lengths, (uint32_t)run, result);
-    cau_run_count_add();
     return true;
 }
 
@@ -194,6 +199,7 @@ static int search_faults(struct pair *pair, uint32_t index, char **reterr_why)
 struct comparison {
     struct tune_change *change;
     const struct side *before, *after;
+    const struct pair *pair;
     bool gives_up; /* see TUNE_MORE_ABORTS; what the new policy then saves is no gain */
 };
 
@@ -223,6 +229,31 @@ static void compare_checks(const struct comparison *comparison)
                            after ? "now" : "no longer");
     add_finding(comparison->change,
                 (struct tune_finding){"ChecksAfterReturn", effect, NAN, NAN, text});
+}
+
+/* The harm of these options needs a bad update of a sort that a scenario may lack. */
+static void compare_guard(const struct comparison *comparison)
+{
+    static const char *const names[] = {"drain_only_for_restart", "force_pause_and_drain",
+                                        "force_pause_no_drain"};
+    const struct scenario *before = &comparison->before->scenario;
+    const struct scenario *after = &comparison->after->scenario;
+    CAU_TEXT(added);
+    CAU_TEXT(removed);
+    for (size_t i = 0; i < ARRAY_SIZE(names) && after->role_count > 0; i++) {
+        const struct cau_option *option = cau_option_find(names[i]);
+        char buf[CAU_UNIT_MAX];
+        if (!cau_option_equal(&before->options, &after->options, option)) {
+            cau_text_item(cau_option_get(&after->options, option, buf).truth ? &added : &removed,
+                          " and ", "%s", names[i]);
+        }
+    }
+    enum tune_effect effect =
+        effect_of(comparison, added.size > 0, removed.size > 0, TUNE_LESS_SAFE);
+    char *text =
+        xasprintf("the service guard is %sweakened by %s", added.size > 0 ? "" : "no longer ",
+                  added.size > 0 ? added.data : removed.data);
+    add_finding(comparison->change, (struct tune_finding){"ServiceGuard", effect, NAN, NAN, text});
 }
 
 static void compare_faults(const struct comparison *comparison)
@@ -343,34 +374,111 @@ static void compare_runs(const struct comparison *comparison)
         char *text =
             xasprintf("%s%s%s instead of %s", rows[i].subject, measure_format(measure, to, one),
                       rows[i].unit, measure_format(measure, from, other));
+        if (measure == MEASURE_ABORTED && comparison->pair->repaired != NULL &&
+            !comparison->gives_up) {
+            from = comparison->pair->unrepaired_aborts;
+            effect = TUNE_GAIN;
+            cau_replace(&text,
+                        xasprintf("%s of the runs finish instead of %s; all else is compared "
+                                  "with the old policy under the new time limits",
+                                  measure_format(measure, to, one),
+                                  measure_format(measure, from, other)));
+        }
         add_finding(comparison->change, (struct tune_finding){measures[measure].key, effect,
                                                               to_json_unit(measure, from),
                                                               to_json_unit(measure, to), text});
     }
 }
 
+static bool gives_up(const struct side *side, const struct side *than)
+{
+    double more = figure_of(MEASURE_ABORTED, side) - figure_of(MEASURE_ABORTED, than);
+    return is_worse(MEASURE_ABORTED, side, than) && more >= TUNE_MORE_ABORTS;
+}
+
+/* Returns `before` with each time limit that is longer in `after`, or NULL if there is none. More
+ * time overrides no guard, unlike a higher limit on nodes. */
+static struct scenario *raise_time_limits(const struct scenario *before,
+                                          const struct scenario *after)
+{
+    static const char *const names[] = {"begin_until",
+                                        "drain_limit",
+                                        "install_limit",
+                                        "not_now_limit",
+                                        "quorum_wait_minutes",
+                                        "reboot_timeout_minutes",
+                                        "recover_limit",
+                                        "resume_limit",
+                                        "scan_limit",
+                                        "stage_limit",
+                                        "stop_after",
+                                        "suspend_cluster_node_timeout_minutes",
+                                        "wait_for_storage_repair_timeout_minutes"};
+    STRV settings = {0};
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        const struct cau_option *option = cau_option_find(names[i]);
+        char one[CAU_UNIT_MAX], other[CAU_UNIT_MAX];
+        const struct cau_value old = cau_option_get(&before->options, option, one);
+        const struct cau_value new = cau_option_get(&after->options, option, other);
+        double from, to;
+        if (old.kind == CAU_VALUE_TEXT && new.kind == CAU_VALUE_TEXT &&
+            sim_axis_parse_number(option, old.text, &from) && from > 0 &&
+            (!sim_axis_parse_number(option, new.text, &to) || to > from)) { /* or it has no end */
+            strv_addf(&settings, "policy.%s=%s", names[i], new.text);
+        }
+    }
+    if (settings.count == 0) {
+        return NULL;
+    }
+    CAU_OWNED char *text = scenario_write(before), *why = NULL;
+    const struct scenario_over over = {.settings = (const char *const *)settings.list,
+                                       .setting_count = settings.count};
+    return scenario_read(text, strlen(text), &over, &why);
+}
+
+/* A policy that aborts its runs never meets the risks of the later nodes, and so only looks safe.
+ * If the new one has longer time limits, the old one gets them too, and is simulated again. */
+static int simulate_pair(struct pair *ret, const struct sim_estimate_options *options,
+                         const struct scenario *before, char **reterr_why)
+{
+    pair_init(ret, options, before);
+    int rc = simulate(ret, reterr_why);
+    struct scenario *repaired = rc == 0 && gives_up(&ret->sides[OLD], &ret->sides[NEW])
+                                    ? raise_time_limits(before, options->scenario)
+                                    : NULL;
+    if (repaired == NULL) {
+        return rc;
+    }
+    double aborts = figure_of(MEASURE_ABORTED, &ret->sides[OLD]);
+    pair_clear(ret);
+    pair_init(ret, options, repaired);
+    ret->repaired = repaired;
+    ret->unrepaired_aborts = aborts;
+    return simulate(ret, reterr_why);
+}
+
 /* Lists the findings from what has been simulated so far. */
 static void list_findings(struct tune_change *ret, const struct pair *pair)
 {
     const struct side *old = &pair->sides[OLD], *new = &pair->sides[NEW];
-    double more_aborts = figure_of(MEASURE_ABORTED, new) - figure_of(MEASURE_ABORTED, old);
-    bool gives_up = is_worse(MEASURE_ABORTED, new, old) && more_aborts >= TUNE_MORE_ABORTS;
-    const struct comparison comparison = {ret, old, new, gives_up};
+    const struct comparison comparison = {ret, old, new, pair, gives_up(new, old)};
     compare_checks(&comparison);
+    compare_guard(&comparison);
     compare_faults(&comparison);
     compare_bad_updates(&comparison);
     compare_past_canaries(&comparison);
     compare_runs(&comparison);
     ret->placements = new->faults.tried;
     ret->took_node_out = new->took_node_out;
+    /* With random starts, a few runs outlast any trace. They only dilute a difference a little. */
+    ret->outlasts_trace = MAX(old->past_trace, new->past_trace) > pair->options.runs / 20;
 }
 
 int tune_change_compare(struct tune_change *ret, const struct sim_estimate_options *options,
                         const struct scenario *before, char **reterr_why)
 {
     CAU_AT_END(pair_clear) struct pair pair;
-    pair_init(&pair, options, before);
-    int rc = simulate(&pair, reterr_why);
+    int rc = simulate_pair(&pair, options, before, reterr_why);
     if (rc != 0) {
         return rc;
     }
@@ -414,8 +522,7 @@ static int find_loss(const struct sim_estimate_options *options, const struct sc
                      bool any_loss, char **ret_loss, char **reterr_why)
 {
     CAU_AT_END(pair_clear) struct pair pair;
-    pair_init(&pair, options, before);
-    int rc = simulate(&pair, reterr_why);
+    int rc = simulate_pair(&pair, options, before, reterr_why);
     if (rc != 0 || (any_loss && (*ret_loss = find_gravest_loss(&pair)) != NULL)) {
         return rc;
     }

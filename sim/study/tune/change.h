@@ -28,10 +28,11 @@ struct tune_finding {
 
 /* Starts as all zero. */
 struct tune_change {
-    struct tune_finding findings[TUNE_RISKS + 2 * BAD_KINDS + 2 + MEASURES]; /* the gravest first */
+    struct tune_finding findings[TUNE_RISKS + 2 * BAD_KINDS + 3 + MEASURES]; /* the gravest first */
     uint32_t count;
     uint64_t placements; /* single faults that were tried with the new policy */
     bool took_node_out;  /* in any run of the new policy */
+    bool outlasts_trace; /* more than one in twenty does */
 };
 
 /* Compares options->scenario with `before`, the same cluster under another policy. Uses the engine,

@@ -135,7 +135,10 @@ static bool passes_test(struct tune *tune, uint32_t index)
 void tune_find_safer(struct tune *tune)
 {
     struct shortlist shortlist = {0};
-    if (!tune_may_continue(tune) || isnan(tune->trials[0].harm.overall)) {
+    /* "The same speed" means nothing for a policy that aborts too many runs. */
+    bool finishes =
+        isfinite(tune_duration(tune->trials[tune->best].samples[TUNE_TEST], tune->quantile).value);
+    if (!tune_may_continue(tune) || isnan(tune->trials[0].harm.overall) || !finishes) {
         return;
     }
     add_candidates(tune, &shortlist, 0);

@@ -472,9 +472,8 @@ static const struct tune_limit *test(struct tune *tune, uint32_t index)
         !(tune->faults.about_quorum && tune_excess(&quorum, sample, present, 1).high < 0)) {
         return NULL;
     }
-    /* A loss needs a gain other than speed, or the user's permission. */
-    bool may_lose =
-        trades_quorum || tune_present_fails(tune) || tune->max_harmed > 0 || tune->limits.loosened;
+    /* A loss needs the user's permission, or a requirement that the present policy fails. */
+    bool may_lose = tune_present_fails(tune) || tune->max_harmed > 0 || tune->limits.loosened;
     if (tune_check_change(tune, index, may_lose)) {
         cau_replace(&tune->caveat, trial->rejected);
         trial->rejected = NULL;

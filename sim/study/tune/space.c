@@ -143,12 +143,34 @@ char *tune_space_vary(struct tune_space *space, const char *text)
     return NULL;
 }
 
+void tune_space_loosen(struct tune_space *space, const char *name)
+{
+    const struct cau_option *option = cau_option_find(name);
+    space->causes.has[option - cau_option_table] = true;
+    if (find(space, option) != NULL || space->held.has[option - cau_option_table] ||
+        space->count == TUNE_KNOBS_MAX) {
+        return;
+    }
+    char buf[CAU_UNIT_MAX];
+    const struct cau_value value = cau_option_get(&space->base->options, option, buf);
+    double ms = 0, nodes = space->base->node_count;
+    if (value.kind == CAU_VALUE_NUMBER) {
+        add(space, name, value.number, fmin(nodes - 1, value.number + fmax(3, nodes / 25)), false);
+    } else if (option->type == CAU_OPTION_DURATION && value.kind == CAU_VALUE_TEXT &&
+               sim_axis_parse_number(option, value.text, &ms) && ms > 0) {
+        add(space, name, ms, fmin(8 * ms, (double)option->max), true);
+    }
+}
+
 char *tune_space_hold(struct tune_space *space, const char *name)
 {
     const struct cau_option *option = cau_option_find_any(name);
     struct tune_knob *knob = find(space, option);
     if (knob != NULL) {
         knob->free = false;
+    }
+    if (option != NULL) {
+        space->held.has[option - cau_option_table] = true;
     }
     return option != NULL ? NULL : xasprintf("%s is not an option", name);
 }

@@ -22,8 +22,10 @@ struct tune_knob {
 struct tune_space {
     struct tune_knob knobs[TUNE_KNOBS_MAX];
     uint32_t count;
-    const struct scenario *base; /* with the present policy; lent */
-    char *text;                  /* the same as JSON */
+    struct cau_option_rows held;
+    struct cau_option_rows causes; /* abort the runs of a policy that fails a requirement */
+    const struct scenario *base;   /* with the present policy; lent */
+    char *text;                    /* the same as JSON */
 };
 
 /* A value for each knob. NAN: that of the present policy. */
@@ -35,9 +37,11 @@ struct tune_candidate {
 void tune_space_init(struct tune_space *space, const struct scenario *base);
 void tune_space_done(struct tune_space *space);
 
-/* The next three return NULL, or what is wrong (malloc'd). */
+/* Those that return a string return NULL, or what is wrong (malloc'd). */
 /* "OPTION=VALUES" adds a knob or changes its values. */
 char *tune_space_vary(struct tune_space *space, const char *text);
+/* Lets an option that aborts runs take higher values, unless it is a knob or is held. */
+void tune_space_loosen(struct tune_space *space, const char *name);
 /* The option keeps its present value, whether or not it is a knob. */
 char *tune_space_hold(struct tune_space *space, const char *name);
 /* Raises timeouts above the times that they have to cover, and checks both ends of each knob. */

@@ -35,11 +35,27 @@ static bool lacks_monitor_times(const struct scenario *scenario)
     return false;
 }
 
+static bool has_replication(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        if (scenario_role_replicates(&scenario->roles[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A kind counts as possible unless it is known not to be, so a new one is listed by itself. */
 static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind kind)
 {
+    if (!scenario_allows_fault(scenario, kind)) {
+        return false;
+    }
     if (scenario_fault_traits[kind] & (HITS_SIDE | HITS_PAIR)) {
         return scenario->site_count > 1;
+    }
+    if (kind == FAULT_REPLICATION_LAG) {
+        return has_replication(scenario);
     }
     bool needs_roles = kind == FAULT_INELIGIBLE ||
                        scenario_fault_traits[kind] & (WITH_SERVICES | WITH_ANY_SERVICES);
@@ -62,13 +78,12 @@ static bool has_quick_boot(const struct scenario *scenario)
 /* Adds the failures that a real cluster of this kind can have, and a simulated one cannot. */
 static void list_model_gaps(const struct scenario *scenario, struct strv *names)
 {
-    bool replicated = false, has_timeouts = true;
+    bool has_timeouts = true;
     for (uint32_t i = 0; i < scenario->role_count; i++) {
         const struct scenario_role *role = &scenario->roles[i];
         has_timeouts &= role->stop_timeout > 0 && role->start_timeout > 0;
         has_timeouts &=
             !role->promotable || (role->promote_timeout > 0 && role->demote_timeout > 0);
-        replicated |= scenario_role_replicates(role);
     }
     const struct {
         bool applies;
@@ -87,8 +102,9 @@ static void list_model_gaps(const struct scenario *scenario, struct strv *names)
          "late_fencing"},
         {scenario->fencing && has_quick_boot(scenario), "early_return"},
         {scenario->node_count > 2, "slow_membership"},
-        {replicated, "replication_lag"},
-        {true, "cluster_software_failure"},
+        {!scenario->patroni.given, "cluster_software_failure"},
+        {scenario->patroni.given, "etcd_or_patroni_failure"},
+        {scenario->patroni.synchronous_mode != SYNCHRONOUS_OFF, "stalled_commits"},
         {scenario->role_count > 1, "high_load"},
     };
     for (size_t i = 0; i < ARRAY_SIZE(gaps); i++) {

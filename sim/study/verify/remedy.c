@@ -189,6 +189,9 @@ static const char *advise(const struct scenario *scenario, const struct verify_r
                    ? "an additional replica that stays in sync while the others are updated"
                    : "let the service run on another node or site";
     }
+    if (result->harm == VERIFY_OUTAGE_ANYWAY && scenario->patroni.given) {
+        return "an additional replica that can be promoted";
+    }
     if (result->harm == VERIFY_OUTAGE_ANYWAY) {
         return scenario->fencing ? "let the service run on another node or site"
                                  : "fencing, and another node on which the service can run";

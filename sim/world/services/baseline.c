@@ -158,9 +158,10 @@ static void describe_clone_settings(const struct sim_world *w, uint32_t coordina
     ret->min_instances = scenario_service_minimum(
         w->scenario, service, &w->scenario->coordinators[coordinator].options, &ret->minimum_given);
     ret->promotable = s->promotable;
+    ret->scores_one_replica = s->scores_one_replica;
     ret->needs_primary = s->promoted_count > 0;
     ret->stateless = w->scenario->roles[s->roles[0]].stateless;
-    ret->waits_for_copies = s->waits_for_copies;
+    ret->protection = s->protection;
     ret->elects_late = s->promotable && sim_service_elects_late(w, coordinator, service);
 }
 
@@ -451,7 +452,6 @@ void sim_baseline_write(struct sim_world *w, const struct op *o)
         note_service(w, o->coordinator, i, o->node);
     }
     note_failovers(w, o->coordinator);
-    sim_copies_note(w, o->coordinator, o->node);
     if (w->starts_can_fail) {
         note_failures(w, o->coordinator, o->node);
     }
@@ -629,7 +629,6 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
         }
         return;
     }
-    ret->hold_releasable = n->holds > 0 && sim_holds_releasable(w, coordinator, ret->node);
     if (n->impaired != 0 && n->standby != CAU_STANDBY_OURS) {
         sim_capability_facts(w, ret);
     }

@@ -70,7 +70,7 @@ static const enum scenario_impairment causes[CAU_CAPABILITIES] = {
     [CAU_CAN_RUN_ALONE] = IMPAIRED_SECOND_COPY, [CAU_CAN_READ_SBD] = IMPAIRED_SBD_DISK,
     [CAU_CAN_FENCE] = IMPAIRED_FENCING,         [CAU_CAN_USE_QDEVICE] = IMPAIRED_QDEVICE,
     [CAU_CAN_RUN_UNITS] = IMPAIRED_UNITS,       [CAU_CAN_HOST] = IMPAIRED_HOSTING,
-    [CAU_CAN_RUN_DAEMONS] = IMPAIRED_DAEMON,
+    [CAU_CAN_RUN_DAEMONS] = IMPAIRED_DAEMON,    [CAU_CAN_USE_LINKS] = IMPAIRED_LINK,
 };
 
 static enum cau_fact fact_of(uint16_t impaired, enum scenario_impairment kind)

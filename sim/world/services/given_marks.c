@@ -54,7 +54,10 @@ static void add_given_suspects(struct sim_world *w, uint32_t update)
     const struct scenario_update *given = &s->updates[update];
 
     suspects(w)[update].used = given->likely;
-    suspects(w)[update].rejected = given->rejected;
+    /* Without a list of incidents, only the marks show that a person has asked for the rollback. */
+    suspects(w)[update].rejected =
+        given->rejected ||
+        (s->incident_count == 0 && incidents(w)->cause.why == CAU_WHY_ROLLED_BACK);
     for (uint32_t i = 0; i < given->installed_on_count; i++) {
         add_given_suspect(w, given->installed_on[i], update, true);
     }

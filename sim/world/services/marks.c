@@ -72,6 +72,7 @@ static struct cau_mark_change *changes_of(const struct sim_world *w, uint32_t co
 void sim_marks_submit(struct sim_world *w, uint32_t coordinator, const struct cau_action *a)
 {
     coords(w)[coordinator].run = sim_run_tag(a->lock_want.run);
+    sim_undo_choose(w, coordinator);
     for (uint32_t i = 0; i < a->mark_count; i++) {
         changes_of(w, coordinator)[a->marks[i].node] = a->marks[i];
     }
@@ -90,10 +91,11 @@ static void list_other_failures(struct sim_world *w, uint32_t coordinator, uint3
             (earlier_service != 0 && cause->service != earlier_service)) {
             *flags &= (uint8_t)~LISTED_IN_MARK;
         }
-        if (cause->why != CAU_WHY_NONE &&
-            !cau_mark_is_about(cause->why, cause->service, w->scenario->services[i].id) &&
-            sim_baseline_newly_failed(w, coordinator, i, node)) {
-            *flags |= LISTED_IN_MARK;
+        if (cause->why != CAU_WHY_NONE && sim_baseline_newly_failed(w, coordinator, i, node)) {
+            struct cau_service row;
+
+            sim_baseline_describe(w, coordinator, i, &row);
+            *flags |= cau_mark_lists_failure(cause->why, cause->service, &row) ? LISTED_IN_MARK : 0;
         }
     }
 }
@@ -115,13 +117,13 @@ static void list_unscored(struct sim_world *w, uint32_t coordinator, uint32_t no
         if (!role->promotable || role->node != node) {
             continue;
         }
-        const struct cau_service_note *note =
-            coordinator != NONE ? sim_baseline_note(w, coordinator, role->service, node) : NULL;
-
-        if (note != NULL) {
+        roles(w)[i].had_no_score = false;
+        if (coordinator != NONE) {
             sim_baseline_describe(w, coordinator, role->service, &row);
+            roles(w)[i].had_no_score =
+                cau_note_lacks_score(&row, sim_baseline_note(w, coordinator, role->service, node),
+                                     sim_baseline_instance(w, role->service, node));
         }
-        roles(w)[i].had_no_score = note != NULL && cau_note_lacks_score(&row, note);
     }
 }
 
@@ -148,21 +150,17 @@ static bool has_failed_monitor(const struct sim_world *w, const struct cau_mark_
     return false;
 }
 
-static bool is_used(const struct sim_world *w, uint32_t node, uint32_t index,
-                    const struct cau_cause *cause)
+static struct cau_update_use describe_use(const struct sim_world *w, uint32_t node, uint32_t index,
+                                          uint32_t service)
 {
-    const struct scenario *s = w->scenario;
-    const struct scenario_update *update = &s->updates[index];
+    const struct scenario_update *update = &w->scenario->updates[index];
+    struct cau_update_use use = {.unfinished = sim_world_update_unfinished(w, node, index),
+                                 .kernel = update->restart};
 
-    if (cause->why == CAU_WHY_INSTALL_UNFINISHED) {
-        return sim_world_update_unfinished(w, node, index);
-    }
     for (uint32_t i = 0; i < update->used_by_count; i++) {
-        if (s->services[update->used_by[i]].id == cause->service) {
-            return true;
-        }
+        use.by_service |= w->scenario->services[update->used_by[i]].id == service;
     }
-    return cause->why == CAU_WHY_KERNEL_FAILED && update->restart;
+    return use;
 }
 
 static bool is_being_installed(const struct sim_world *w, uint32_t node, uint32_t update)
@@ -177,13 +175,12 @@ static bool is_being_installed(const struct sim_world *w, uint32_t node, uint32_
 }
 
 static void add_suspects(struct sim_world *w, uint32_t coordinator,
-                         const struct cau_mark_change *change, struct cau_incident *incident,
-                         bool is_new)
+                         const struct cau_mark_change *change, struct cau_incident *incident)
 {
     const struct cau_incidents store = sim_incidents(w);
     uint32_t node = change->node, run = sim_run_tag(change->run), last = nodes(w)[node].last_run;
-    /* If the run has only restarted the node, an earlier one has installed the cause. */
-    bool adds_last = run == last || (is_new && run == coords(w)[coordinator].run);
+    bool adds_last =
+        run == last || (!cau_mark_has_suspects(&store, node) && run == coords(w)[coordinator].run);
     bool blames = change->op == CAU_MARK_BLAME;
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
@@ -202,8 +199,9 @@ static void add_suspects(struct sim_world *w, uint32_t coordinator,
         } else if (is_being_installed(w, node, u)) {
             cau_incidents_add(&store, incident, node, u, CAU_SUSPECT_UNCONFIRMED, false);
         }
-        if (blames && cau_incident_of(&store, u) == incident) {
-            suspects(w)[u].used |= is_used(w, node, u, &incident->cause);
+        if (blames) {
+            cau_incidents_on_use(&store, incident, u,
+                                 describe_use(w, node, u, incident->cause.service));
         }
     }
 }
@@ -219,7 +217,7 @@ static void apply_change(struct sim_world *w, uint32_t coordinator,
     bool is_marked = sim_is_marked(w, change->node);
 
     if (incident != NULL) {
-        add_suspects(w, coordinator, change, incident, earlier.why == CAU_WHY_NONE);
+        add_suspects(w, coordinator, change, incident);
     }
     if (is_marked != (earlier.why != CAU_WHY_NONE)) {
         list_unscored(w, is_marked ? coordinator : NONE, change->node);
@@ -240,32 +238,17 @@ void sim_marks_apply(struct sim_world *w, uint32_t coordinator)
     settle(w);
 }
 
-static bool names_suspect(const struct sim_world *w, const char *name)
+static bool has_name(const void *updates, uint32_t update, const char *name)
 {
-    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        for (uint32_t n = 0; scenario_update_has_name(&w->scenario->updates[u], name) &&
-                             n < w->scenario->node_count;
-             n++) {
-            if (sim_world_is_suspect(w, n, u)) {
-                return true;
-            }
-        }
-    }
-    return false;
+    return scenario_update_has_name((const struct scenario_update *)updates + update, name);
 }
 
-/* Nothing is released if one of the names fits no suspect. */
-static bool is_released(const struct sim_world *w, uint32_t coordinator, uint32_t update)
+static struct cau_keep describe_keep(const struct sim_world *w, uint32_t coordinator)
 {
     const struct cau_options *options = &w->scenario->coordinators[coordinator].options;
 
-    for (uint32_t i = 0; i < options->keep_suspect_count; i++) {
-        if (scenario_update_has_name(&w->scenario->updates[update], options->keep_suspects[i]) ||
-            !names_suspect(w, options->keep_suspects[i])) {
-            return false;
-        }
-    }
-    return options->keep_suspect_count > 0;
+    return (struct cau_keep){options->keep_suspects, options->keep_suspect_count, has_name,
+                             w->scenario->updates};
 }
 
 /* Like a real coordinator, this sees only the failures that the cluster still has on record. */
@@ -284,24 +267,17 @@ static void read_failures(struct sim_world *w, const struct cau_incidents *store
     }
 }
 
-void sim_marks_on_claim(struct sim_world *w, uint32_t coordinator)
+void sim_marks_on_lock_write(struct sim_world *w, const struct op *o)
 {
     const struct cau_incidents store = sim_incidents(w);
+    const struct cau_keep keep = describe_keep(w, o->coordinator);
 
     if (w->marked_nodes == 0) {
         return;
     }
     read_failures(w, &store);
-    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        const struct cau_incident *incident = cau_incident_of(&store, u);
-
-        if (incident == NULL || sim_run_tag(incident->run) == coords(w)[coordinator].run ||
-            !is_released(w, coordinator, u)) {
-            continue;
-        }
-        for (uint32_t n = 0; n < w->scenario->node_count; n++) {
-            cau_incidents_release(&store, n, u);
-        }
+    if (o->want.phase == CAU_LOCK_CLAIMED) {
+        cau_incidents_keep(&store, &keep, &o->want.run);
     }
     settle(w);
 }
@@ -335,13 +311,12 @@ void sim_marks_on_scan(struct sim_world *w, const struct op *o)
         if (sim_world_is_suspect(w, o->node, u) && w->scenario->updates[u].plugin == o->plugin &&
             !sim_world_update_unfinished(w, o->node, u)) {
             bool offered = sim_update_wanted(w, o->node, u);
+            bool installed = offered && sim_world_update_installed(w, o->node, u);
 
-            if (offered && sim_world_update_installed(w, o->node, u)) {
-                cau_incidents_on_unfinished(&store, o->node, u);
-            } else if (cau_suspect_state(&store, o->node, u) == CAU_SUSPECT_UNDOING) {
+            if (!installed && cau_suspect_state(&store, o->node, u) == CAU_SUSPECT_UNDOING) {
                 sim_marks_on_version(w, o->node, u); /* a scan finds out how that has ended */
             } else {
-                cau_incidents_on_scan(&store, o->node, u, offered);
+                cau_incidents_on_scan(&store, o->node, u, offered, installed);
             }
             sim_touch(w, o->node);
         }
@@ -358,9 +333,10 @@ static void judge_offer(const struct sim_world *w, const struct op *o, uint32_t 
     const struct cau_incidents store = sim_incidents(w);
     const struct cau_retry retry = {
         w->retry_incident != 0 ? &store.list[w->retry_incident - 1] : NULL, w->retries_likely};
+    const struct cau_keep keep = describe_keep(w, o->coordinator);
     /* A dry run stores no release. */
     bool released = w->scenario->coordinators[o->coordinator].options.what_if &&
-                    is_released(w, o->coordinator, update);
+                    cau_keep_releases(&store, &keep, update);
 
     if (sim_world_update_unfinished(w, o->node, update)) {
         return; /* it is only finished */

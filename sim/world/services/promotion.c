@@ -6,6 +6,7 @@
  * the followers stop, the primary is demoted and stops, a replica is promoted, the followers start.
  * The members of a plain clone that keeps data only catch up.
  */
+#include "core/services/agents.h"
 #include "sim/world/placement.h"
 
 static const struct scenario_service *service_at(const struct sim_world *w, uint32_t service)
@@ -18,16 +19,14 @@ static bool is_primary(const struct role *r)
     return r->phase == REPLICA_PROMOTED || r->phase == REPLICA_DEMOTING;
 }
 
-/* The holds of a primary lose their markers with its node. */
-static void lapse_holds(struct sim_world *w, uint32_t primary)
+uint32_t sim_find_primary(const struct sim_world *w, const struct scenario_service *service)
 {
-    const struct scenario_service *s = service_at(w, w->scenario->roles[primary].service);
-
-    for (uint32_t i = 0; i < s->role_count; i++) {
-        struct role *replica = &roles(w)[s->roles[i]];
-
-        replica->hold_lapsed |= replica->hold_unconfirmed && replica->held_primary == primary;
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        if (roles(w)[service->roles[i]].counted & COUNTS_PROMOTED) {
+            return service->roles[i];
+        }
     }
+    return NONE;
 }
 
 void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase phase)
@@ -35,9 +34,6 @@ void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase ph
     struct role *r = &roles(w)[role];
 
     r->lost_as_primary &= phase == REPLICA_UNPROMOTED;
-    if (r->lost_as_primary) {
-        lapse_holds(w, role);
-    }
     nodes(w)[r->node].promoted -= is_primary(r);
     r->phase = (uint8_t)phase;
     nodes(w)[r->node].promoted += is_primary(r);
@@ -53,17 +49,7 @@ void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase ph
 
 /* ---- replication and scores ---- */
 
-static void keep_timer(struct sim_world *w, uint32_t *timer, bool wanted, sim_nsec delay,
-                       enum timer_kind kind, uint32_t role)
-{
-    if (!wanted || delay == SIM_NEVER) {
-        sim_timer_drop(w, timer);
-    } else if (*timer == NONE) {
-        *timer = sim_timer_put(w, sim_later(w->now, delay), kind, role, CAU_NO_NODE, 0);
-    }
-}
-
-/* A late election compares the running replicas, so one that lags loses to any that is in sync. */
+/* An election compares the running replicas, so one that lags loses to any that is in sync. */
 static bool loses_election(const struct sim_world *w, uint32_t role)
 {
     const struct scenario_service *s = service_at(w, w->scenario->roles[role].service);
@@ -74,6 +60,12 @@ static bool loses_election(const struct sim_world *w, uint32_t role)
         }
     }
     return false;
+}
+
+/* Such an agent gives no score to a replica that it knows to lag behind another. */
+static bool compares_copies(const struct sim_world *w, const struct scenario_role *role)
+{
+    return role->elects_late || (service_at(w, role->service)->protection & CAU_PROTECT_ELECTION);
 }
 
 /* What its agent would set if it ran now. */
@@ -93,13 +85,33 @@ static bool deserves_score(const struct sim_world *w, uint32_t role)
                services(w)[s->service].now.running == service_at(w, s->service)->role_count;
     }
     return (r->in_sync || s->probed || s->unmeasured) &&
-           !(s->elects_late &&
-             (services(w)[s->service].now.promoted > 0 || loses_election(w, role)));
+           !(s->elects_late && services(w)[s->service].now.promoted > 0) &&
+           !(compares_copies(w, s) && loses_election(w, role));
 }
 
 bool sim_replica_has_source(const struct sim_world *w, uint32_t service)
 {
     return services(w)[service].now.promoted > 0 || service_at(w, service)->promoted_count == 0;
+}
+
+static bool is_stalled(const struct role *r)
+{
+    return r->stalls > 0 && r->phase == REPLICA_UNPROMOTED;
+}
+
+/* Starts or cancels the catch-up. Each one has a duration of its own. */
+static void keep_catch_up(struct sim_world *w, uint32_t role, bool wanted)
+{
+    struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+    sim_nsec delay = 0;
+
+    if (wanted && r->timer_sync == NONE) {
+        delay = sim_chance_draw(&w->chance, &s->catch_up, s->node, SIM_FOR_CATCH_UP, role,
+                                r->catch_ups);
+        r->catch_ups += s->catch_up.law != LAW_FIXED && delay != SIM_NEVER;
+    }
+    sim_timer_keep(w, &r->timer_sync, wanted, delay, TIMER_SYNC, role);
 }
 
 static void renew_replica(struct sim_world *w, uint32_t role)
@@ -117,16 +129,22 @@ static void renew_replica(struct sim_world *w, uint32_t role)
         r->replaced |= r->was_primary;
     } else if (!running && r->outdated_at == w->now && w->now > 0) {
         r->in_sync = true; /* the primary has left at the same moment, and taken no write */
+    } else if (can_sync && r->in_sync && is_stalled(r)) {
+        r->outdated_at = w->now;
+        r->in_sync = false;
+        /* An agent whose score proves the sync withdraws it before a write is acknowledged. */
+        r->scored &= deserves_score(w, role);
+        sim_touch(w, r->node);
     }
     if (r->scored && r->phase == REPLICA_UNPROMOTED &&
-        (r->state == SIM_ROLE_LOST || (s->elects_late && has_primary))) {
+        (r->state == SIM_ROLE_LOST ||
+         (has_primary && (s->elects_late || (compares_copies(w, s) && !r->in_sync))))) {
         r->scored = false;
         sim_touch(w, r->node != NONE ? r->node : s->node);
     }
-    keep_timer(w, &r->timer_sync, running && can_sync && !r->in_sync, s->catch_up, TIMER_SYNC,
-               role);
-    keep_timer(w, &r->timer_score, deserves_score(w, role) != r->scored, s->monitor, TIMER_SCORE,
-               role);
+    keep_catch_up(w, role, running && can_sync && !r->in_sync && !is_stalled(r));
+    sim_timer_keep(w, &r->timer_score, deserves_score(w, role) != r->scored, s->monitor,
+                   TIMER_SCORE, role);
 }
 
 /* The first monitor follows a start at once, so a new score is there for the next transition. An
@@ -136,12 +154,21 @@ void sim_promotion_started(struct sim_world *w, uint32_t role)
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    r->in_sync |= s->catch_up == 0 && sim_replica_has_source(w, s->service);
+    r->in_sync |= s->catch_up.law == LAW_FIXED && s->catch_up.a == 0 && !is_stalled(r) &&
+                  sim_replica_has_source(w, s->service);
     r->started_alone =
         service_at(w, s->service)->waits_for_copies && !sim_replica_has_source(w, s->service);
     r->scored = (r->scored && !r->started_alone) || deserves_score(w, role);
     services(w)[s->service].replicas_current = false;
     sim_service_recount(w, role);
+}
+
+void sim_replica_stall_changed(struct sim_world *w, uint32_t role)
+{
+    renew_replica(w, role);
+    sim_service_recount(w, role);
+    services(w)[w->scenario->roles[role].service].replicas_current = false;
+    w->roles_dirty = true;
 }
 
 void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kind)
@@ -218,18 +245,21 @@ static bool is_leaving(struct sim_world *w, uint32_t role)
     return sim_role_wish(w, role, &stop) != NONE || stop;
 }
 
-static bool is_candidate(struct sim_world *w, uint32_t role)
+bool sim_promotion_is_candidate(struct sim_world *w, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
 
+    if ((service_at(w, s->service)->protection & CAU_PROTECT_VETO) && loses_election(w, role)) {
+        return false;
+    }
     return r->state == SIM_ROLE_RUNNING && r->phase == REPLICA_UNPROMOTED && r->scored &&
            !cau_ban_is_in_force(r->ban) && s->score >= 0 && s->managed &&
            sim_eligible(w, r->node) && !is_leaving(w, role) &&
            !sim_placement_promotes_none(w, w->place, s->service);
 }
 
-/* The failback Immediate demands its promotion, which no hold prevents. */
+/* The failback Immediate demands its promotion. */
 static bool is_forced_back(const struct sim_world *w, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
@@ -307,7 +337,7 @@ static uint32_t best_candidate(struct sim_world *w, const struct scenario_servic
     uint32_t best = NONE;
 
     for (uint32_t i = 0; i < service->role_count; i++) {
-        if (is_candidate(w, service->roles[i]) &&
+        if (sim_promotion_is_candidate(w, service->roles[i]) &&
             sim_promotion_prefers(w, w->place, service->roles[i], best)) {
             best = service->roles[i];
         }
@@ -386,7 +416,7 @@ static bool may_demote(struct sim_world *w, uint32_t role)
     return sim_manages(w, node) && sim_role_may_act(w, node);
 }
 
-static void begin(struct sim_world *w, uint32_t role, enum replica_phase phase)
+void sim_promotion_begin(struct sim_world *w, uint32_t role, enum replica_phase phase)
 {
     const struct scenario_role *s = &w->scenario->roles[role];
 
@@ -399,7 +429,7 @@ static void begin(struct sim_world *w, uint32_t role, enum replica_phase phase)
     }
 }
 
-static void demote(struct sim_world *w, uint32_t role)
+void sim_promotion_demote(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
 
@@ -412,7 +442,7 @@ static void demote(struct sim_world *w, uint32_t role)
     r->demotion = !r->yields                                ? SIM_DEMOTION_LEAVING
                   : sim_promotion_strands_follower(w, role) ? SIM_DEMOTION_FOLLOWER
                                                             : SIM_DEMOTION_OUTRANKED;
-    begin(w, role, REPLICA_DEMOTING);
+    sim_promotion_begin(w, role, REPLICA_DEMOTING);
 }
 
 /* Pacemaker orders a promotion after every stop and start of the clone's instances
@@ -445,11 +475,11 @@ static void elect(struct sim_world *w, const struct scenario_service *service)
             !sim_role_may_act(w, roles(w)[best].node) || !sim_transition_may_start(w)) {
             return;
         }
-        begin(w, best, REPLICA_PROMOTING);
+        sim_promotion_begin(w, best, REPLICA_PROMOTING);
     }
 }
 
-/* The ban of a role that has failed to start outweighs any score or hold of its primary. */
+/* The ban of a role that has failed to start outweighs any score of its primary. */
 static bool displaces(const struct sim_world *w, uint32_t replica, uint32_t primary)
 {
     bool strands = sim_promotion_strands_follower(w, primary);
@@ -457,8 +487,7 @@ static bool displaces(const struct sim_world *w, uint32_t replica, uint32_t prim
     if (strands != sim_promotion_strands_follower(w, replica)) {
         return strands;
     }
-    return is_called_back(w, replica) &&
-           (is_forced_back(w, replica) || !sim_primary_is_held(w, primary));
+    return is_called_back(w, replica);
 }
 
 /* A failback or a failed start makes one primary give way, if all places are taken. */
@@ -503,9 +532,15 @@ static bool is_stable(struct sim_world *w, const struct scenario_service *servic
 
 static void change_primaries(struct sim_world *w, const struct scenario_service *service, bool act)
 {
+    if (sim_is_patroni(w)) {
+        if (act) {
+            sim_patroni_change_primary(w);
+        }
+        return;
+    }
     choose_who_yields(w, service);
     for (uint32_t k = 0; act && k < service->role_count; k++) {
-        demote(w, service->roles[k]);
+        sim_promotion_demote(w, service->roles[k]);
     }
     if (act) {
         elect(w, service);
@@ -551,17 +586,33 @@ static bool has_current_primary(const struct sim_world *w, uint32_t service)
     return false;
 }
 
+/* The agent mysql points all replicas at the new primary's position, whatever they still lack. */
+static void redirect_replicas(struct sim_world *w, const struct scenario_service *service)
+{
+    for (uint32_t i = 0; (service->protection & CAU_PROTECT_REBUILD) && i < service->role_count;
+         i++) {
+        struct role *r = &roles(w)[service->roles[i]];
+
+        r->primary_changed = cau_ban_is_in_force(r->ban);
+        r->skipped_writes = r->primary_changed && (r->skipped_writes || !r->in_sync);
+    }
+}
+
 void sim_promotion_action_ended(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
     bool promoted = r->phase == REPLICA_PROMOTING;
 
-    r->promoted_lagging |= promoted && !s->stateless && !has_current_primary(w, s->service);
+    r->promoted_lagging |=
+        promoted && !s->stateless && (r->skipped_writes || !has_current_primary(w, s->service));
     sim_promotion_set(w, role, promoted ? REPLICA_PROMOTED : REPLICA_UNPROMOTED);
     if (promoted) {
+        redirect_replicas(w, service_at(w, s->service));
         r->go_home = r->replaced = false;
         sim_role_set_away(w, role, NONE);
+    } else if (sim_is_patroni(w)) {
+        sim_patroni_free_key(w);
     }
     sim_service_recount(w, role);
 }

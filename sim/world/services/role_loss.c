@@ -84,7 +84,8 @@ static void demote_or_stop(struct sim_world *w, uint32_t role)
     const struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    if (r->state != SIM_ROLE_RUNNING) {
+    /* Patroni's primary demotes itself by a timeout of its own. */
+    if (r->state != SIM_ROLE_RUNNING || (sim_is_patroni(w) && r->phase == REPLICA_PROMOTED)) {
         return;
     }
     if (!s->promotable || r->broken_off) {
@@ -95,7 +96,7 @@ static void demote_or_stop(struct sim_world *w, uint32_t role)
     }
 }
 
-/* Returns how long the node needs to apply the no-quorum-policy to its roles. */
+/* Returns how long the node needs to stop its roles, or to do what a no-quorum-policy asks. */
 static sim_nsec time_to_stop_all(const struct sim_world *w, uint32_t node, uint8_t policy)
 {
     sim_nsec longest = 0, shared = 0;
@@ -113,6 +114,22 @@ static sim_nsec time_to_stop_all(const struct sim_world *w, uint32_t node, uint8
     return longest > shared ? longest : shared;
 }
 
+sim_nsec sim_roles_shut_down(struct sim_world *w, uint32_t node)
+{
+    bool is_managed = nodes(w)[node].running && !nodes(w)[node].maintenance && w->maintenance == 0;
+    sim_nsec takes = is_managed ? time_to_stop_all(w, node, NO_QUORUM_STOP) : 0;
+
+    if (takes > 0 && nodes(w)[node].promoted > 0) {
+        sim_observe_copies(w); /* a primary is listed until its demotion has ended */
+    }
+    if (sim_is_patroni(w)) {
+        sim_patroni_shut_down(w, node);
+    }
+    sim_roles_of_node_leaving(w, node);
+    sim_transition_occupy(w, node, takes);
+    return takes;
+}
+
 /* Applies the no-quorum-policy. To a partition that carries on without the node, its roles are lost
  * under any policy, and nobody may start them before the node is fenced. */
 void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node)
@@ -124,7 +141,8 @@ void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node)
         return;
     }
     break_off_all(w, node);
-    if (!excluded) { /* if quorum returns soon, the next transition has to wait */
+    if (!excluded &&
+        !sim_is_patroni(w)) { /* if quorum returns soon, the next transition has to wait */
         sim_transition_occupy(w, node, time_to_stop_all(w, node, policy));
     }
     if (policy != NO_QUORUM_DEMOTE) {

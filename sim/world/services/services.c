@@ -80,6 +80,7 @@ static void update_instance(struct sim_world *w, uint32_t role, uint8_t counted)
                   (counted & COUNTS_PROMOTED ? CAU_INSTANCE_PROMOTED : 0) |
                   (counted != 0 && r->scored && s->score >= 0 ? CAU_INSTANCE_SCORED : 0) |
                   (behind ? CAU_INSTANCE_BEHIND : 0) |
+                  (counted != 0 && cau_ban_is_in_force(r->ban) ? CAU_INSTANCE_BANNED : 0) |
                   (behind && in_sync == CAU_FACT_UNKNOWN ? CAU_INSTANCE_UNANSWERED : 0));
 
     if (instance != r->instance || (counted != 0 && r->node != r->instance_node)) {
@@ -88,6 +89,40 @@ static void update_instance(struct sim_world *w, uint32_t role, uint8_t counted)
         described(w)[services(w)[s->service].row].current = false;
         sim_baseline_touch(w, s->service);
     }
+}
+
+/* Without a probe, a promotion score is the only evidence. */
+static enum sim_sync observe_sync(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    if (r->counted & COUNTS_PROMOTED) {
+        return SIM_SYNC_SHOWN;
+    }
+    if (s->probed && sim_replica_has_source(w, s->service)) {
+        return measure_replica(w, role) == CAU_FACT_GOOD ? SIM_SYNC_SHOWN : SIM_SYNC_NOT_SHOWN;
+    }
+    if (s->probed || !s->promotable || s->unmeasured || s->elects_late || s->score < 0) {
+        return SIM_SYNC_UNKNOWN;
+    }
+    return r->scored ? SIM_SYNC_SHOWN : SIM_SYNC_NOT_SHOWN;
+}
+
+struct sim_instance sim_world_instance(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    uint32_t service = w->scenario->roles[role].service;
+    bool configured = w->scenario->services[service].guarded && sim_service_exists(w, service);
+
+    if (!configured || !(r->counted & COUNTS_RUNNING)) {
+        return (struct sim_instance){.configured = configured};
+    }
+    return (struct sim_instance){.node = r->node,
+                                 .configured = true,
+                                 .running = true,
+                                 .promoted = (r->counted & COUNTS_PROMOTED) != 0,
+                                 .in_sync = (uint8_t)observe_sync(w, role)};
 }
 
 static bool is_serving(const struct sim_world *w, uint32_t service)

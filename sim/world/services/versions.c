@@ -1,6 +1,10 @@
 /* The harm that a bad update does to a node, and how a later version or a rollback ends it. */
 #include "sim/world/truth.h"
 
+#include "core/services/undo.h"
+#include "core/util/owned.h"
+#include "scenarios/format/coverage.h"
+
 bool sim_world_update_harms(const struct sim_world *w, uint32_t node, uint32_t update)
 {
     uint16_t flags = sim_have_of(w, node)[update];
@@ -21,20 +25,21 @@ static bool is_running_kernel(const struct sim_world *w, uint32_t node,
     return false;
 }
 
-/* Is an update installed on the node that replaces this one, apart from `ignored`? */
-static bool has_successor(const struct sim_world *w, uint32_t node, uint32_t index,
-                          uint32_t ignored)
+/* Returns the first update on the node that replaces this one, apart from `ignored`; or
+ * update_count. */
+static uint32_t find_successor(const struct sim_world *w, uint32_t node, uint32_t index,
+                               uint32_t ignored)
 {
     for (uint32_t u = index + 1; u < w->scenario->update_count; u++) {
         const struct scenario_update *later = &w->scenario->updates[u];
 
         for (uint32_t i = 0; u != ignored && i < later->replace_count; i++) {
             if (later->replaces[i] == index && (sim_have_of(w, node)[u] & HAVE_INSTALLED)) {
-                return true;
+                return u;
             }
         }
     }
-    return false;
+    return w->scenario->update_count;
 }
 
 /* Would undoing the update bring back the suspect of a mark that has ended? [SPEC 10.6] */
@@ -46,7 +51,7 @@ static bool restores_former_suspect(const struct sim_world *w, uint32_t node, ui
         uint32_t old = update->replaces[i];
 
         if (suspects(w)[old].former && (sim_have_of(w, node)[old] & HAVE_INSTALLED) &&
-            !has_successor(w, node, old, index)) {
+            find_successor(w, node, old, index) == w->scenario->update_count) {
             return true;
         }
     }
@@ -65,48 +70,124 @@ static bool is_partial(const struct sim_world *w, uint32_t coordinator)
     return who->automatic || who->options.partial;
 }
 
-/* Is the suspect installed, or replaced only by suspects, whose rollback would restore it? */
-static bool is_suspect_in_effect(const struct sim_world *w, uint32_t node, uint32_t index)
-{
-    if (!sim_world_is_suspect(w, node, index) || !is_on_node(w, node, index)) {
-        return false;
-    }
-    for (uint32_t u = index + 1; u < w->scenario->update_count; u++) {
-        const struct scenario_update *later = &w->scenario->updates[u];
+struct on_node {
+    const struct sim_world *world;
+    uint32_t node;
+};
 
-        for (uint32_t i = 0; i < later->replace_count; i++) {
-            if (later->replaces[i] == index && (sim_have_of(w, node)[u] & HAVE_INSTALLED) &&
-                !sim_world_is_suspect(w, node, u)) {
-                return false;
+static uint32_t get_successor(const void *ctx, uint32_t update)
+{
+    const struct on_node *on = ctx;
+
+    return find_successor(on->world, on->node, update, NONE);
+}
+
+static bool needs_undo(const struct sim_world *w, uint32_t node, uint32_t update)
+{
+    const struct cau_incidents store = sim_incidents(w);
+
+    return is_on_node(w, node, update) &&
+           cau_suspect_needs_undo(&store, node, update, get_successor, &(struct on_node){w, node});
+}
+
+/* Describes the run with that tag on a node, as it was when the rollback began. */
+static struct cau_undo describe_run(const struct sim_world *w, uint32_t coordinator, uint32_t node,
+                                    uint32_t tag)
+{
+    const struct node *n = &nodes(w)[node];
+    struct cau_undo run = {.run = tag,
+                           .order = tag == n->last_run ? n->last_run_order : 0,
+                           .node = node,
+                           .node_is_marked = sim_is_marked(w, node)};
+
+    for (uint32_t u = 0; run.node_is_marked && u < w->scenario->update_count; u++) {
+        if (sim_installed_in(w, node)[u] != tag || !sim_world_is_suspect(w, node, u)) {
+            continue;
+        }
+        run.is_in_mark = true;
+        if (is_on_node(w, node, u) ? needs_undo(w, node, u)
+                                   : n->undone_by == coords(w)[coordinator].run) {
+            run.left_suspect = true;
+            run.order = suspects(w)[u].incident;
+        }
+    }
+    return run;
+}
+
+static bool would_choose_run(const struct sim_world *w, uint32_t coordinator, uint32_t node,
+                             uint32_t tag)
+{
+    const struct scenario *s = w->scenario;
+    const struct scenario_coordinator *who = &s->coordinators[coordinator];
+    CAU_OWNED struct cau_undo *list = NULL;
+    uint32_t count = 0;
+
+    for (uint32_t n = 0; n < s->node_count; n++) {
+        uint32_t first = count, all = s->update_count;
+
+        for (uint32_t u = scenario_leaves_out(&who->options, s->nodes[n].name) ? all : 0; u < all;
+             u++) {
+            uint32_t run = sim_installed_in(w, n)[u], known = first;
+
+            while (known < count && list[known].run != run) {
+                known++;
+            }
+            if (known == count && (run != 0 || is_on_node(w, n, u))) {
+                *ARRAY_APPEND(list, count) = describe_run(w, coordinator, n, run);
             }
         }
     }
-    return true;
+    cau_undo_choose(list, count, who->options.only_node_count > 0 && !who->automatic);
+    for (uint32_t i = 0; i < count; i++) {
+        if (list[i].node == node && list[i].run == tag) {
+            return list[i].chosen;
+        }
+    }
+    return false;
 }
 
-/* A rollback undoes the runs that have left a suspect, or the last run of the nodes that it names.
- */
+void sim_undo_choose(struct sim_world *w, uint32_t coordinator)
+{
+    if (!sim_rolls_back(w, coordinator) || w->undo_chooser == 1 + coordinator) {
+        return;
+    }
+    w->undo_chooser = 1 + coordinator;
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+            sim_have_of(w, n)[u] &= (uint16_t)~HAVE_CHOSEN;
+            if (would_choose_run(w, coordinator, n, sim_installed_in(w, n)[u])) {
+                sim_have_of(w, n)[u] |= HAVE_CHOSEN;
+            }
+        }
+    }
+}
+
+static bool is_run_chosen(const struct sim_world *w, uint32_t coordinator, uint32_t node,
+                          uint32_t tag)
+{
+    if (w->undo_chooser != 1 + coordinator) { /* a dry run writes no lock, and changes no mark */
+        return would_choose_run(w, coordinator, node, tag);
+    }
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        if (sim_installed_in(w, node)[u] == tag && (sim_have_of(w, node)[u] & HAVE_CHOSEN)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_to_undo(const struct sim_world *w, uint32_t coordinator, uint32_t node,
                        uint32_t update)
 {
-    const struct scenario_coordinator *who = &w->scenario->coordinators[coordinator];
-    const uint32_t *runs = sim_installed_in(w, node);
-    bool has_suspect = false;
-
     if (!is_on_node(w, node, update)) {
         return false;
     }
     if ((sim_have_of(w, node)[update] & HAVE_REPLACED) != 0) {
-        return is_suspect_in_effect(w, node, update);
+        return needs_undo(w, node, update);
     }
-    for (uint32_t u = 0; sim_is_marked(w, node) && u < w->scenario->update_count; u++) {
-        has_suspect |= sim_world_is_suspect(w, node, u) && runs[u] == nodes(w)[node].last_run;
-        if (runs[u] == runs[update] && is_suspect_in_effect(w, node, u)) {
-            return true;
-        }
-    }
-    return who->options.only_node_count > 0 && !who->automatic && !has_suspect &&
-           runs[update] == nodes(w)[node].last_run;
+    /* For a suspect, the other nodes need not be listed. */
+    return needs_undo(w, node, update) ||
+           is_run_chosen(w, coordinator, node, sim_installed_in(w, node)[update]);
 }
 
 static bool cannot_be_undone(const struct sim_world *w, uint32_t node, uint32_t index)
@@ -237,11 +318,20 @@ static void end_harm(struct sim_world *w, uint32_t node, const struct scenario_u
     nodes(w)[node].fell_back &= update->fate != FATE_FALLS_BACK;
 }
 
+static void record_installer(struct sim_world *w, const struct op *o, uint32_t update)
+{
+    struct node *n = &nodes(w)[o->node];
+    uint32_t run = coords(w)[o->coordinator].run;
+
+    w->installing_runs += w->last_installing_run != run;
+    w->last_installing_run = n->last_run = sim_installed_in(w, o->node)[update] = run;
+    n->last_run_order = w->installing_runs;
+}
+
 static void install(struct sim_world *w, const struct op *o, uint32_t index)
 {
     const struct scenario_update *update = &w->scenario->updates[index];
     uint16_t *flags = sim_have_of(w, o->node);
-    struct node *n = &nodes(w)[o->node];
 
     for (uint32_t i = 0; i < update->replace_count; i++) {
         if (sim_world_update_harms(w, o->node, update->replaces[i])) {
@@ -250,7 +340,7 @@ static void install(struct sim_world *w, const struct op *o, uint32_t index)
         flags[update->replaces[i]] |= HAVE_REPLACED;
         flags[update->replaces[i]] &= (uint16_t) ~(HAVE_HALF | HAVE_UNFINISHED);
     }
-    n->last_run = sim_installed_in(w, o->node)[index] = coords(w)[o->coordinator].run;
+    record_installer(w, o, index);
     flags[index] |= HAVE_INSTALLED;
     if (!w->scenario->coordinators[o->coordinator].options.keep_old_packages) {
         flags[index] |= HAVE_NO_WAY_BACK;
@@ -272,7 +362,7 @@ static void undo(struct sim_world *w, uint32_t node, uint32_t index)
     }
     end_harm(w, node, update);
     for (uint32_t i = 0; i < update->replace_count; i++) {
-        if (has_successor(w, node, update->replaces[i], NONE)) {
+        if (find_successor(w, node, update->replaces[i], NONE) < w->scenario->update_count) {
             continue;
         }
         flags[update->replaces[i]] &= (uint16_t)~HAVE_REPLACED;
@@ -288,7 +378,7 @@ void sim_version_leave_unfinished(struct sim_world *w, const struct op *o, uint3
     uint16_t *flags = &sim_have_of(w, o->node)[update];
 
     if (!(*flags & HAVE_UNFINISHED)) {
-        n->last_run = sim_installed_in(w, o->node)[update] = coords(w)[o->coordinator].run;
+        record_installer(w, o, update);
         n->as_given = false;
         *flags |= HAVE_UNFINISHED;
         if (!w->scenario->coordinators[o->coordinator].options.keep_old_packages) {

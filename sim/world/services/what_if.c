@@ -2,6 +2,8 @@
  * is changed by asking. */
 #include "sim/world/placement.h"
 
+#include "core/util/owned.h"
+
 static uint32_t any_node(const struct sim_world *w, const struct sim_outlook *q, uint32_t role)
 {
     for (uint32_t node = 0; node < w->scenario->node_count; node++) {
@@ -258,9 +260,69 @@ static bool would_elect(struct sim_world *w, uint32_t coordinator, const struct 
     return cau_service_awaits_election(&row, &after);
 }
 
+/* Would the role leave its node? For a replica that stands for the promotion: would the primary? */
+static bool would_move(const struct sim_world *w, const struct sim_outlook *q, uint32_t role)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    if (scenario_role_means_promotion(s)) {
+        uint32_t next = sim_what_if_primary(w, q, s->service);
+
+        return next == NONE || roles(w)[next].phase != REPLICA_PROMOTED;
+    }
+    return !s->clone && resolved_node(w, q, role) != roles(w)[role].node;
+}
+
+/* Would the role move, or restart for one that it is ordered after? `visited` is by role. */
+static bool would_stop(const struct sim_world *w, const struct sim_outlook *q, uint32_t role,
+                       bool *visited)
+{
+    bool stops = would_move(w, q, role);
+
+    visited[role] = true;
+    for (uint32_t i = 0; !stops && i < w->scenario->order_count; i++) {
+        const struct scenario_order *order = &w->scenario->order[i];
+
+        stops = order->then == role && (order->restarts || order->mandatory) &&
+                !visited[order->first] && would_stop(w, q, order->first, visited);
+    }
+    return stops;
+}
+
+static bool is_interrupted(const struct sim_world *w, const struct sim_outlook *q, uint32_t role)
+{
+    CAU_OWNED bool *visited = xcalloc(w->scenario->role_count, sizeof *visited);
+
+    return would_stop(w, q, role, visited);
+}
+
+static struct cau_handover describe_handover(const struct sim_world *w, const struct sim_outlook *q,
+                                             uint32_t role)
+{
+    const struct scenario_role *server = &w->scenario->roles[role];
+
+    if (server->state_holder == 0) {
+        return (struct cau_handover){0};
+    }
+    uint32_t copy = server->state_holder - 1, service = w->scenario->roles[copy].service;
+
+    if (w->scenario->tied_count > 0) {
+        resolve_dependencies(w, q);
+    }
+    return (struct cau_handover){.needed = is_interrupted(w, q, role),
+                                 .moves = would_move(w, q, role),
+                                 .copy_disabled = !sim_service_exists(w, service),
+                                 .copy_runs = sim_service_up(w, service),
+                                 .copy_stops = is_interrupted(w, q, copy),
+                                 .copy_stops_last = server->copy_stops_last,
+                                 .needs_same_node = server->copy == server->state_holder,
+                                 .copy_on_drained_node = roles(w)[copy].node == q->out};
+}
+
 static void judge(struct sim_world *w, uint32_t coordinator, const struct sim_outlook *q,
                   uint32_t service, struct cau_drain_verdict *verdict)
 {
+    const struct scenario_service *s = &w->scenario->services[service];
     struct cau_drain drain = predict(w, q, service);
     struct cau_service row;
 
@@ -270,7 +332,10 @@ static void judge(struct sim_world *w, uint32_t coordinator, const struct sim_ou
     }
     struct cau_hosts all = sim_baseline_hosts(w, coordinator, service, &row);
 
+    drain.handover = describe_handover(w, q, s->roles[0]);
     drain.budget.others_out = q->others_out;
+    drain.budget.reports_minimum = s->reports_minimum;
+    drain.budget.reports_need = s->reports_need;
     cau_hosts_budget(&drain.budget, &all, q->out);
     drain.fixed = sim_has_fixed_roles(w) && sim_fixed_service(w, q->out) == service;
     drain.electing = w->has_replicas && !cau_service_is_up(&row, &drain.after) &&
@@ -278,7 +343,7 @@ static void judge(struct sim_world *w, uint32_t coordinator, const struct sim_ou
     enum cau_reason why = cau_drain_objection(&row, &drain);
 
     if (why != CAU_WHY_NONE) {
-        bool follows = sim_role_followed(w, w->scenario->services[service].roles[0]) != NONE;
+        bool follows = sim_role_followed(w, s->roles[0]) != NONE;
 
         cau_drain_verdict_add(verdict, (struct cau_drain_verdict){why, service, follows});
     }
@@ -295,6 +360,12 @@ enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint3
 
     for (uint32_t i = 0; (i = sim_set_next(affected(w), all, i)) < all; i++) {
         judge(w, coordinator, &q, i, &verdict);
+    }
+    /* A service that only restarts in place is not affected, but it needs its copy too. */
+    for (uint32_t i = 0; s->has_state_copies && i < s->role_count; i++) {
+        if (s->roles[i].state_holder != 0) {
+            judge(w, coordinator, &q, s->roles[i].service, &verdict);
+        }
     }
     /* What still has to leave another node, or runs nowhere, may have counted on this one. */
     sim_waiting_wake_all(w);

@@ -41,6 +41,9 @@ expect_log_wording 'refused: .*(power .* n1 n2)'
 never standby@
 start --what-if --skip fence-devices
 exits 0
+"$CAUCUS" capture root@n1 >"$tmp/unfenced.json" 2>/dev/null
+ends 1 verify "$tmp/unfenced.json" --faults 1 --fault-kinds stop --require 'out<=1' --format json
+is '.Requirements[0] | [.Verdict, (.Missing | test("fence-devices"))]' '["INCONCLUSIVE",true]'
 
 echo "a lost SBD disk, on an excluded node"
 cluster 2 "$(primitive web)"
@@ -94,20 +97,6 @@ sed -i '/id="db_last_failure_0"/{s/ exit-reason="[^"]*"//; s/ id=/ exit-reason="
 check 1
 expect_log_wording ' n1 ("error 1236").*\[degraded\]'
 has_not_logged '--cleanup\|--may-stop'
-
-echo "a hold that a run has left"
-cluster 2 "$(primitive db)" "<rsc_location id='caucus-hold-1' rsc='db'><rule id='r' score='1'>
-    <date_expression id='d' operation='lt' end='2999-01-01T00:00:00Z'/>
-    <expression id='a' attribute='#uname' operation='eq' value='n1'/>
-    <expression id='b' attribute='caucus-hold-1' operation='eq' value='n2'/>
-    <expression id='c' attribute='master-db' operation='gte' value='1'/></rule></rsc_location>"
-check 2
-expect_log_wording '^warning: .* db .*caucus-hold'
-crm_attribute --node n1 --lifetime reboot --name caucus-hold-1 --update n2
-check 2
-expect_log_wording '^warning: .* db .* n1.*caucus-hold'
-"$CAUCUS" status root@n1 >"$tmp/log"
-expect_log_wording '^Leftover .* db .* n1'
 
 echo "scripts that cannot start"
 delayed_pair "$(primitive web)"

@@ -23,6 +23,15 @@ refuses() {
     "$CAUCUS" check "$tmp/cib.xml" --format json "$@" >"$tmp/log" 2>/dev/null || :
     want "$refuses_case: '$refuses_nodes' must be refused: $(cat "$tmp/log")" \
         [ "$(jq '[.Findings[] | select(.Reason == "CopyWouldBeLost").Node] | join(" ")' "$tmp/log")" = "\"$refuses_nodes\"" ]
+    "$CAUCUS" capture --cib "$tmp/cib.xml" >"$tmp/case.json" 2>/dev/null
+    "$CAUCUS" simulate "$tmp/case.json" --what-if --engine heap --no-charts --out "$tmp/simulated" --force "$@" \
+        >/dev/null 2>"$tmp/notes" || :
+    refuses_simulated=$(jq -r '[.ClusterResult.NodeResults[] |
+        select(.ErrorRecordData.FullyQualifiedErrorId == "CopyWouldBeLost").Node] | join(" ")' "$tmp/simulated/report.json")
+    grep -q 'not simulated: .*SAP locks' "$tmp/notes" ||
+        want "$refuses_case: the simulation must refuse '$refuses_nodes', not '$refuses_simulated'" \
+            [ "$refuses_simulated" = "$refuses_nodes" ]
+    [ "$refuses_case" = "ERS is down" ] || expect_no_match "$tmp/notes" 'not simulated: '
 }
 
 mandatory='<rsc_order id="o" first="ascs" then="ers"/>'
@@ -89,6 +98,15 @@ refuses n1 "both move, and must share memory"
 system n2 '<rsc_location id="l" rsc="ers"><rule id="r" score="-INFINITY">
     <expression id="e" attribute="#uname" operation="defined"/></rule></rsc_location>'
 refuses n1 "ERS is down"
+# A scenario has only the roles that run, so each study names this refusal instead.
+for study in 'simulate' 'forecast --runs 10' 'verify --faults 1 --fault-kinds stop'; do
+    # shellcheck disable=SC2086
+    "$CAUCUS" $study "$tmp/case.json" >"$tmp/out" 2>"$tmp/err" || :
+    expect_match "$tmp/err" 'not simulated: n1: .*SAP locks'
+done
+ends 1 verify "$tmp/case.json" --faults 1 --fault-kinds stop --require 'out<=1' --format json
+is '.Requirements[0] | [.Verdict, (.Missing | test("SAP locks"))]' '["INCONCLUSIVE",true]'
+ends 0 verify "$tmp/case.json" --faults 1 --fault-kinds stop --require 'out<=1' --may-stop ascs
 system n2 '' "$(instance ers T01_ERS10_e target-role=Stopped)"
 refuses '' "ERS is disabled"
 system n1 '' "$(instance ers T02_ERS10_e)"

@@ -59,6 +59,9 @@ exits 1
 expect_wording "$tmp/log" -m 1 'n1 .*: dlm'
 expect_wording "$tmp/log" -m 1 'n1: dlm (dlm)'
 want "the node must not restart" [ "$(grep -c 'reboot\|kexec' "$paper/systemctl")" = 0 ]
+"$CAUCUS" capture root@n1 2>/dev/null | jq '.updates = [{id: "kernel", restart: true}] |
+    .policy = {nodes: ["n1"], force_pause_no_drain: true} | .expect = {nodes: {n1: "PartiallyFailed"}, restarts: 0}' >"$tmp/dlm.json"
+ends 0 scenario test "$tmp/dlm.json" --engine heap
 
 echo "a single node"
 cluster 1 "$(primitive web)"

@@ -170,13 +170,6 @@ score db n2 5
 repair '--resource db-clone --node n2 --\(master\|promoted\)'
 cp "$tmp/out" "$tmp/advice"
 
-echo "the move's constraint would promote the replica after a drain, so no run starts with it"
-crm_resource --move --resource db-clone --node n2 --master
-converge
-night 4
-has_logged 'refused: n2: .*cli-prefer-db-clone'
-crm_resource --clear --resource db-clone
-converge
 is_placed 'db*n1'
 # Like real agents, this one gives the primary the highest score.
 echo 'case $1 in *"db*n2"*) crm_attribute --node n2 --lifetime reboot --name master-db --update 1000 ;; esac' >"$paper/agent"

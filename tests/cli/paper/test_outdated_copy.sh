@@ -1,45 +1,16 @@
 #!/bin/sh
 # An outdated copy is not promoted unless a person asks for that, and its promotion is reported [SPEC 9.24, 9.25].
-. tests/cli/paper.sh
-. tests/cli/advice.sh
-mask_wording 's/^[0-9:]{8} +//; s/[0-9-]{10}T[0-9:]{8}Z/TIME/; s/ban\.[0-9]+/ban.SECONDS/'
+# shellcheck disable=SC2119 # the options of the helpers are optional
+. tests/cli/paper_copies.sh
 
-caucus() { timeout 300 "$CAUCUS" "$@" --force --no-forecast; }
-keep_score() { crm_attribute --node "$1" --name master-db --update "$2" && converge; } # it survives a crash, as PAF's does
-
-# pair AGENT [META=VALUE]: the primary and its address are on n2, and so is web. An installation lasts until $tmp/go exists,
-# and the replica on n1 then lags while $tmp/lag exists. Before that, its probe answers "in sync".
-pair() {
-    cluster 2 "$(clone db "$@" promotable=true)$(primitive address)$(primitive web)" "$(location web n2 1000)
-        <rsc_colocation id='with' rsc='address' with-rsc='db-clone' with-rsc-role='Promoted' score='INFINITY'/>"
-    rm -f "$tmp/lag" "$tmp/go" "$tmp/notices"
-    for node in n1 n2; do
-        mkdir -p "$paper/$node/etc/caucus/replica-probes"
-        printf '#!/bin/sh\n[ ! -e "%s/lag" ]\n' "$tmp" >"$paper/$node/etc/caucus/replica-probes/db"
-        chmod 755 "$paper/$node/etc/caucus/replica-probes/db"
-    done
-    keep_score n2 100
-    keep_score n1 50
-    echo "touch '$tmp/lag'; until [ -e '$tmp/go' ]; do sleep 0.1; done" >"$paper/installer"
+waive_ban() {
+    timeout 300 "$CAUCUS" status root@n1 >"$tmp/advice" 2>&1
+    want "the advice must work" follow ACCEPT_LOSS "$tmp/advice" 0
 }
-install_on_replica() { # OPTION...
-    start --nodes n1 "$@"
-    await test -e "$tmp/lag"
+has_stored_loss() { # the waiver is deleted only after that
+    grep -qrs --include=trace.txt LaggingPromoted "$tmp/runs" && cibadmin --query >"$tmp/now" &&
+        ! grep -q 'caucus-ban-[0-9]*\.[0-9a-z]*\.1\.db' "$tmp/now"
 }
-kill_coordinator() {
-    kill -KILL "$coordinator"
-    wait "$coordinator" || :
-}
-has_ended() { ! kill -0 "$coordinator" 2>/dev/null; }
-run_exits() { await has_ended && exits "$1"; } # CODE: the wait has a limit
-primary_returns() {
-    echo n2 >>"$paper/members"
-    converge --node-up n2
-}
-is_confirmed() { ! cibadmin --query | grep -q caucus-unconfirmed; }
-has_no_ban() { cibadmin --query >"$tmp/now" && ! grep -q caucus-hold-ban "$tmp/now"; }
-runs() { placement | grep -qF " $1 "; }
-report_is() { want "the report must satisfy $1: $(cat "$tmp/log")" jq -se "last.ClusterResult | $1" "$tmp"/runs/*/report.json; }
 
 echo "the copy waits for the primary, and the node's other services do not"
 pair Stateful
@@ -51,19 +22,13 @@ is_placed web@n1
 never ' db\*n1'
 primary_returns
 await runs db@n1
-keep_score n1 3600 # a hold has replaced the ban
+keep_score n1 3600
 never ' db\*n1'
 keep_score n1 50
-crm_attribute --name maintenance-mode --update true # so that the hold outlasts the catch-up
-await recorded n1 ClusterMaintenance
-cib_has caucus-unconfirmed
 rm "$tmp/lag"
-await is_confirmed
-cib_has 'rsc_location id=.caucus-hold-db'
-crm_attribute --name maintenance-mode --delete >/dev/null
 await has_ended
 is_placed 'db*n2'
-cib_lacks caucus-hold-
+cib_lacks caucus-ban-
 report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
 
 echo "without the primary, the summary, the notice and status give the command that accepts the loss"
@@ -72,6 +37,7 @@ printf '#!/bin/sh\ncat >>"%s/notices"\n' "$tmp" >"$tmp/notify"
 chmod 755 "$tmp/notify"
 install_on_replica --recover-limit 3s --notify "command=$tmp/notify"
 dies n2
+await grep -qs 'attention.*NoPrimary' "$tmp/notices"
 touch "$tmp/go"
 run_exits 1
 never ' db\*n1'
@@ -90,13 +56,13 @@ cp "$tmp/banned" "$paper/cib"
 primary_returns
 is_placed 'db*n2'
 ends 0 status root@n1
-expect_wording "$tmp/out" '^Now .* db .* on n1'
+expect_wording "$tmp/out" '^Now .* db on n1'
 timeout 300 "$CAUCUS" check root@n1 >"$tmp/log" 2>&1 || :
 expect_log_wording ' db on n1.*\[holds]'
 rm "$tmp/lag" "$paper/installer"
 start
 run_exits 0
-cib_lacks caucus-hold-
+cib_lacks caucus-ban-
 
 echo "a successor knows that the copy is outdated, and stops when a person has it promoted"
 pair Stateful
@@ -105,7 +71,7 @@ kill_coordinator
 dies n2
 touch "$tmp/go"
 ends 0 status root@n1
-expect_match "$tmp/out" 'db on n1 .* since 20.* standby'
+expect_match "$tmp/out" 'db on n1 .* since 20'
 start --take-over
 await recorded n1 NoPrimary
 never ' db\*n1'
@@ -114,9 +80,9 @@ expect_match "$tmp/out" 'db on n1 .* since 20'
 want "the advice must work" follow ACCEPT_LOSS "$tmp/out" 0
 run_exits 1
 expect_log_wording '^Cause'
-cib_lacks caucus-hold-
+cib_lacks caucus-ban-
 
-echo "recover bans the copy before it says how to end the standby"
+echo "the ban outlasts the end of the standby by hand"
 pair Stateful
 install_on_replica
 kill_coordinator
@@ -128,44 +94,48 @@ converge
 is_placed web@n1
 never ' db\*n1'
 
-echo "a crash during the catch-up loses writes, so no further node is drained"
+echo "a crash during the catch-up loses no write"
 pair Stateful
 # This probe is wrong about a stopped replica, so every answer from before the start is "in sync".
 printf '#!/bin/sh\n[ ! -e "%s/lag" ] || ! tail -n 1 "%s/history" | grep -q " db.n1 "\n' "$tmp" "$paper" \
     >"$paper/n1/etc/caucus/replica-probes/db"
-start
-touch "$tmp/go"
-await recorded n1 ReplicaBehind
+return_lagging
 dies n2
-await grep -qrs --include=trace.txt LaggingPromoted "$tmp/runs"
-rm "$tmp/lag"
+await recorded n1 NoPrimary
 primary_returns
+rm "$tmp/lag"
+await has_ended
+never ' db\*n1'
+report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
+
+echo "a start that fails while the primary is lost blames no update"
+pair Stateful
+install_on_replica
+dies n2
+fails_to_start db n1
+touch "$tmp/go"
 run_exits 1
-updated n1
-report_is '.Items[0].Id == "LostWrites"'
+report_is 'any(.Items[]; .Id == "Unchecked") and all(.Items[]; .Id != "MarkedSuspect")'
 
 echo "a promotion without quorum is noticed, as no-quorum-policy=ignore allows it"
 pair Stateful
-install_on_replica
-touch "$tmp/go"
-await recorded n1 ReplicaBehind
+return_lagging
 touch "$paper/no_quorum"
 dies n2
+cibadmin --delete-all --force --xpath "//rsc_location[starts-with(@id,'caucus-ban-')]"
 await grep -qrs --include=trace.txt LaggingPromoted "$tmp/runs"
 kill_coordinator
 
 coordinator_dies_after_a_loss() {
     pair Stateful
-    rm -f "$tmp/end"
-    printf '#!/bin/sh\nuntil [ -e %s ]; do sleep 0.1; done\n' "$tmp/end" >"$tmp/script" # so that the run cannot end
-    chmod 755 "$tmp/script"
-    install_on_replica --post-update-script "$tmp/script"
-    touch "$tmp/go"
-    await recorded n1 ReplicaBehind
+    install_on_replica # the run cannot end while the installer runs
+    crm_attribute --node n1 --name standby --delete >/dev/null
+    converge
     dies n2
-    await is_confirmed
+    waive_ban
+    await has_stored_loss
     kill_coordinator
-    touch "$tmp/end"
+    touch "$tmp/go"
 }
 
 echo "recover reports a loss that the dead coordinator had found"
@@ -182,27 +152,7 @@ for verb in take release; do
     want "the warning must not be repeated" test ! -s "$tmp/err"
 done
 
-echo "after the run has ended, status and the next run report such a crash, and only once"
-pair Stateful
-install_on_replica
-touch "$tmp/go"
-await recorded n1 ReplicaBehind
-kill_coordinator
-ends 0 recover root@n1 --force
-dies n2
-ends 0 status root@n1
-expect_wording "$tmp/out" '^Leftover .* db on n1 .* n2'
-rm "$tmp/lag" "$paper/installer"
-primary_returns
-start
-run_exits 1
-updated n1
-report_is '.Items[0].Id == "LostWrites"'
-start
-run_exits 0
-cib_lacks caucus-hold-
-
-echo "a primary that the run has returned is held while the failed one is outdated"
+echo "a successor that has failed does not displace the returned primary"
 pair Stateful
 # n1 fails in the transition that promotes it, so n2 returns as the primary.
 cat >"$paper/agent" <<END
@@ -251,7 +201,7 @@ touch "$tmp/go"
 start --nodes n2
 await recorded n2 NoPrimary
 kill_coordinator
-cib_has 'caucus-hold-ban'
+cib_has caucus-ban-
 is_placed web@n2
 
 echo "a probe that finds a crashed primary does not lift the copy's ban"
@@ -264,10 +214,10 @@ await recorded n1 NoPrimary
 converge --op-inject db_monitor_0@n1=9
 await recorded n1 NodeBlocked
 kill_coordinator
-cib_has 'caucus-hold-ban'
+cib_has caucus-ban-
 expect_no_match "$tmp/runs"/*/trace.txt LaggingPromoted
 
-echo "a banned copy whose node is down gets a hold when the primary returns"
+echo "a banned copy whose node is down stays banned when the primary returns"
 pair Stateful
 install_on_replica
 dies n2
@@ -275,7 +225,6 @@ touch "$tmp/go"
 await recorded n1 NoPrimary
 dies n1
 primary_returns
-await has_no_ban
 kill_coordinator
 keep_score n1 3600
 echo n1 >>"$paper/members"
@@ -283,7 +232,7 @@ converge --node-up n1
 is_placed 'db*n2' db@n1
 never ' db\*n1'
 
-for exception in galera 'Stateful caucus-stateless=true'; do
+for exception in galera sg_persist 'Stateful caucus-stateless=true'; do
     echo "no ban for $exception"
     # shellcheck disable=SC2086 # an agent and its attribute
     pair $exception
@@ -294,5 +243,15 @@ for exception in galera 'Stateful caucus-stateless=true'; do
     is_placed 'db*n1'
     report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
 done
+
+echo "DRBD's outdated copy may run without a primary, since another one needs its vote"
+pair drbd
+install_on_replica
+dies n2
+touch "$tmp/go"
+await recorded n1 NoPrimary
+await runs db@n1
+kill_coordinator
+never ' db\*n1'
 
 finish "outdated copies are banned, and their promotion is reported"

@@ -26,7 +26,7 @@ echo "a failed write"
 mkdir "$tmp/small"
 # shellcheck disable=SC2016 # expanded by the inner shell
 want "the previous plan must stay whole on a full disk" unshare --mount sh -c '
-    mount -t tmpfs -o size=4m,mode=755 x "$2" && cp -p "$1"/* "$2" && cp "$1/plan.json" "$2/spare" &&
+    mount -t tmpfs -o size=4m,mode=755 x "$2" && cp -p "$1"/* "$1/.checksums" "$2" && cp "$1/plan.json" "$2/spare" &&
         ! cat /dev/zero >"$2/filler" 2>/dev/null && rm "$2/spare" &&
         ! "$CAUCUS" plan root@n1 --cau-plugin-name repo --runs 10 --out "$2" --skip "$4" 2>"$3" >/dev/null &&
         grep -q "No space" "$3" && diff -r -x filler "$1" "$2"' sh "$plan" "$tmp/small" "$tmp/err" "$skipped"
@@ -47,6 +47,9 @@ need 2 "lines with digests" "$(digests "$plan/plan.json" | wc -l)"
 want "no digest may be the same in two plans" [ -z "$({ digests "$plan/plan.json" && digests "$tmp/first.json"; } | sort | uniq -d)" ]
 make_plan 1 --runs 10 --gate 'prometheus=http://127.0.0.1:9/?token=Sesame42'
 want "only the private profile may have the token" [ "$(grep -rl Sesame42 "$plan")" = "$plan/profile.json" ]
+make_plan 1 --runs 10 --gate 'command=echo cannot log in with Sesame43; exit 1'
+want "only the private profile may have a gate's output" [ "$(grep -rl Sesame43 "$plan")" = "$plan/profile.json" ]
+expect_json "$plan/plan.json" 'any(.Findings[]; .Rule == "gates" and (.Message | contains("caucus check")))'
 
 echo "text that is not UTF-8"
 for command in run plan; do

@@ -27,8 +27,8 @@ start $quickly
 exits 0
 updated "n1 n2 n3"
 has_copies n1 standby crmsh-standby=off
-has_copies n2 standby rack-instance_attributes-standby=off
-has_copies n3 standby nodes-3-standby=off
+has_copies n2 standby rack-instance_attributes-standby.caucus=off
+has_copies n3 standby nodes-3-standby.caucus-set=off
 
 # A set that another node shares must not take that one out too. Standby counts in any spelling.
 cluster 3 "$(primitive a)"
@@ -45,7 +45,7 @@ echo "crm_attribute --node n1 --name maintenance --update true; converge" >"$pap
 # shellcheck disable=SC2086
 start $quickly --nodes n1 --recover-limit 3s
 exits 1 # the node cannot be checked
-has_copies n1 standby nodes-1-standby=off
+has_copies n1 standby nodes-1-standby.caucus-set=off
 has_copies n1 maintenance nodes-1-maintenance=true
 ends 1 check root@n1 --skip versions,packages,auto-updates,sources,proxy,room,fencing,restart
 expect_wording "$tmp/out" 'n1: .*\[available\]'

@@ -29,7 +29,6 @@ on_n1() {
 echo "a replaced edit is in the summary, the report and its page"
 cluster_with_apt 1
 mkdir -p "$paper/n1/srv"
-ln -s "$paper/n1/apt/dpkg/status" "$paper/n1/var/lib/dpkg/"
 mount --bind /srv "$paper/n1/srv"
 deb web 1 /srv/web.conf
 on_n1 'apt-get -qq update && apt-get -qq -y install web'
@@ -88,7 +87,11 @@ sources() {
     expect_json "$tmp/out" "[.Findings[] | select(.Rule == \"sources\").Message] | $1"
 }
 sources '. == []'
-rm "$paper/n1/etc/dnf/vars/releasever"
+mkdir -p "$paper/n1/etc/yum/vars"
+mv "$paper/n1/etc/dnf/vars/releasever" "$paper/n1/etc/yum/vars/"
+sources '. == []'
+rm "$paper/n1/etc/yum/vars/releasever"
+echo releasever=9.4 | tee "$paper/n1/etc/dnf/dnf.conf" >"$paper/n2/etc/dnf/dnf.conf" # dnf ignores this
 sources 'length == 1 and (.[0] | test("lock on the release 9.4"))'
 sed -i 's/.releasever/9/' "$paper"/n[12]/etc/yum.repos.d/base.repo
 sources '. == []'

@@ -85,7 +85,7 @@ start --nodes n2 --recover-limit 2s
 exits 1
 want "n2 must not be updated" [ "$(grep -c n2 "$paper/updated")" = 0 ]
 
-echo "an interrupt during the drain of a replica leaves no hold"
+echo "an interrupt during the drain of a replica leaves no ban"
 cluster 2 "$(clone db Stateful promotable=true)"
 score db n1 10
 score db n2 5

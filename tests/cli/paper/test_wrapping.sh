@@ -65,7 +65,7 @@ END
 chmod 755 "$paper/n1/usr/local/lib/caucus/plugins/sizes"
 on_terminal 'scan root@n1 --cau-plugin-name sizes'
 want "an update has one line, and a readable size: $(cat seen)" \
-    [ "$(sed '1,/^n1: /d' seen | cut -c 1-8 | xargs)" = '999 B 1.0 MB 215 kB 1.4 MB 68 MB' ]
+    [ "$(sed '1,/^n1: /d; /^[^ ]/,$d' seen | cut -c 1-8 | xargs)" = '999 B 1.0 MB 215 kB 1.4 MB 68 MB' ]
 
 crm_attribute --name maintenance-mode --update true
 fits 'check root@n1'

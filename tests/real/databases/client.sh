@@ -22,18 +22,25 @@ start_writing() {
     started+=("$writer")
     await 400 wrote_more_than 0 || fail "$name: the client cannot write"
 }
-wrote_more_than() { [ "$(wc -l <"$work/$name/writes")" -gt "$1" ]; }
+writes() { wc -l <"$work/$name/writes"; }
+wrote_more_than() { [ "$(writes)" -gt "$1" ]; }
+missing_writes() { # HOST: prints the acknowledged writes that it lacks
+    local acknowledged
+    acknowledged=$(cut -d ' ' -f 1 "$work/$name/writes" | sort)
+    comm -23 <(echo "$acknowledged") <(stored "$1" | sort)
+}
 nothing_lost() { # sets lost: the acknowledged writes that some member lacks
     local node
-    lost=$(for node in "${members[@]}"; do
-        comm -23 <(cut -d ' ' -f 1 "$work/$name/writes" | sort) <(stored "$node" | sort)
-    done | sort -u | wc -l)
+    lost=$(for node in "${members[@]}"; do missing_writes "$node"; done | sort -u | wc -l)
     [ "$lost" = 0 ]
 }
-stop_writing() {
-    await 120 wrote_more_than "$(wc -l <"$work/$name/writes")" || problem="the client cannot write"
+end_client() {
     outside rm /run/writing
     wait "$writer"
+}
+stop_writing() {
+    await 120 wrote_more_than "$(writes)" || problem="the client cannot write"
+    end_client
     if [ -n "$risk" ]; then nothing_lost || true; else await 180 nothing_lost || problem="writes are missing"; fi
     outside crm_resource --wait --timeout 300s >/dev/null || problem="the cluster does not settle"
 }

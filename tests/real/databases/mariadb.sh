@@ -1,11 +1,20 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with databases.sh
 # mariadb.sh - MariaDB under the agents mysql (asynchronous), mariadb (semi-synchronous) and galera.
-ports=(3306) galera_members=3
+ports=(3306) galera_members=3 mariadb_members=2
 write="mariadb --connect-timeout=2 -h $address -u app -e \"insert into app.commits values (\$id)\""
 sql() { outside mariadb --connect-timeout=2 -N -h "$1" -u app app -e "$2"; } # HOST SQL
 stored() { sql "$1" 'select id from commits'; }
 write_ballast() {
     sql "$address" "truncate ballast; $(seq -f "insert into ballast values (%g, repeat('x', 1000000));" "$1")"
+}
+is_replicating() { on "$1" mariadb -e 'show slave status\G' | grep 'Slave_IO_Running: Yes'; } # NODE
+
+# Replaces a replica's data and its position in the binary log with those of the primary.
+rebuild_replica() { # REPLICA PRIMARY
+    on "$1" mariadb -e 'stop slave'
+    on "$2" mariadb-dump --all-databases --single-transaction --master-data |
+        on "$1" mariadb --init-command='set sql_log_bin=0'
+    on "$1" mariadb -e 'start slave'
 }
 
 create_servers() { # COUNT SETTING...
@@ -44,8 +53,11 @@ set_up_galera() {
 
 set_up() {
     local node parameters=(replication_user=repl "replication_passwd=$password" test_user=repl "test_passwd=$password")
+    local settings=(log_bin=bin sync_binlog=1 relay_log=relay read_only)
     [ "$row" != galera ] || { set_up_galera; return; }
-    create_servers 2 log_bin=bin sync_binlog=1 relay_log=relay read_only
+    # A third copy gets its missing writes from the new primary's log. The agent's own option for that has no effect.
+    [[ $row != mariadb || $mariadb_members = 2 ]] || settings+=(log_slave_updates)
+    create_servers "$mariadb_members" "${settings[@]}"
     if [ "$row" = mariadb ]; then
         parameters+=("node_list=${members[*]}")
         for node in "${members[@]}"; do # this agent elects nobody until there is a GTID

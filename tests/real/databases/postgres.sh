@@ -10,6 +10,11 @@ stored() { sql "$1" 'select at from commits'; }
 write_ballast() {
     sql "$address" "truncate ballast; insert into ballast select repeat('b', 1000000) from generate_series(1, $1)"
 }
+# The primary's monitor gives each connected standby a positive score. Only then can Pacemaker promote it.
+is_replicating() { # NODE
+    sql "$address" "select application_name from pg_stat_replication" | grep -x "$1" &&
+        [ "$(outside crm_attribute --node "$1" --name master-db --query --quiet)" -gt 0 ]
+}
 
 require_standby() {
     local node

@@ -165,8 +165,8 @@ static void test_findings(void)
         "figures.\n"
         "- An earlier version did not count lost writes in these runs, so a policy that loses them "
         "may look safe. Repeat the campaign's command to count them.\n"
-        "- The plan tries 2 cases and does not say how likely each is, so a share of the cases, "
-        "or an average over them, is not a probability.\n"
+        "- All 2 cases count equally, so a share of them, or an average over them, is a "
+        "probability only if each factor was drawn from its real distribution.\n"
         "- Runs: 400, in 4 cells of 100. Aborted: 2; they count as never finishing.\n"
         "- With fast, x=plain, quorum is lost most often: in 10 of 100 runs (95 % confidence "
         "interval: 5.5 % to 17 %).\n"
@@ -209,8 +209,9 @@ static void test_answer(void)
             "faster than with two (40m against 1h). But with rash, it is faster (20m against "
             "40m).\n");
     POLICIES({"one", 100, 10, 0}, {"chance", 100, 12, 0}, {"seconds", 101, 10, 0});
-    answers("Choose one: it is faster than with seconds (1h40m against 1h41m, on average over the "
-            "runs that finish); it ties with chance.\n");
+    answers(
+        "Choose chance: it is faster than with seconds (1h40m against 1h41m, on average over the "
+        "runs that finish); it ties with one.\n");
     POLICIES({"chance", 100, 12, 0}, {"one", 100, 10, 0});
     answers("The choice makes no difference here");
     POLICIES({"own", 100, 10, 3});
@@ -273,15 +274,16 @@ static void test_option(void)
 {
     write_values(50);
     write_plan("{\"factors\":[{\"name\":\"x\",\"path\":\"policy.max_failed_nodes\"}]}");
-    answers("Choose x=2: fewer nodes are lost than with x=3 (0.00 against 1.00), and fewer nodes "
-            "stay unpatched than with x=0 (1.00 against 5.00); it ties with x=1.\n\n"
+    /* The one loss of quorum with x=1 is noise, and does not outweigh its smaller downtime. */
+    answers("Choose x=1: fewer nodes are lost than with x=3 (0.00 against 1.00), and there is less "
+            "downtime than with x=2 (1m against 1m2s).\n\n"
             "  Policy  Duration 90th pct  Run finishes  Nodes unpatched  Nodes lost  Worst "
             "downtime  Quorum lost\n"
             "  x=0                   10m         100 %             5.00        0.00              "
             "1m          0 %\n"
-            "  x=1                   10m         100 %             1.00        0.00              "
+            "* x=1                   10m         100 %             1.00        0.00              "
             "1m          2 %\n"
-            "* x=2                   10m         100 %             1.00        0.00            "
+            "  x=2                   10m         100 %             1.00        0.00            "
             "1m2s          0 %\n"
             "  x=3                   10m         100 %             1.00        1.00              "
             "1m          0 %\n");
@@ -315,7 +317,7 @@ static void test_best_differs_between_cases(void)
     write_cases(0, 20);
     answers("No single choice is best in all 2 cases.\n\nCase  Best\nx=0   a\nx=1   b\n");
     write_cases(0, 120);
-    answers("Choose a: nothing else is better in any of the 2 cases.\n");
+    answers("Choose a: nothing else is both better and as safe in any of the 2 cases.\n");
 }
 
 /* One run in a hundred of `fast` has a long outage, which is too rare to decide. */
@@ -344,7 +346,7 @@ static void test_sweep(void)
     write_plan("{\"factors\":[{\"name\":\"x\",\"path\":\"faults[0].node\"}]}");
     answers("Quorum is lost in 1 of the 4 cases tried. The duration is about 10m.\n");
     says("\nx=3 ");
-    says("is not a probability");
+    says("is a probability only if");
     CU_ASSERT_PTR_NULL(strstr(printed, "confidence"));
     write_plan(NULL);
 }

@@ -76,7 +76,7 @@ static void too_many_are_lost(void)
 }
 
 /* SPEC 5.10: each is two minutes late, fails, is resumed, and is lost no more: the run goes on.
- * No restart is owed by who has booted. */
+ * It does not wait for the last one. No restart is owed by a node that has booted. */
 static void late_is_not_lost(void)
 {
     struct fate fate = {.first = 1, .after = 17 * MINUTE};
@@ -86,22 +86,22 @@ static void late_is_not_lost(void)
         CU_ASSERT_EQUAL(p.results[i].why, CAU_WHY_REBOOT_TIMEOUT);
         CU_ASSERT_EQUAL(p.results[i].restarts, 1);
         CU_ASSERT_FALSE(p.results[i].restart_pending);
-        CU_ASSERT_FALSE(p.results[i].left_suspended);
-        CU_ASSERT_EQUAL(p.facts[i].standby, CAU_STANDBY_NO);
+        CU_ASSERT_EQUAL(p.results[i].left_suspended, i == 4);
+        CU_ASSERT_EQUAL(p.facts[i].standby, i == 4 ? CAU_STANDBY_OURS : CAU_STANDBY_NO);
     }
     CU_ASSERT_EQUAL(p.cluster.why, CAU_WHY_NONE);
     puppet_done(&p);
 }
 
 /* SPEC 5.10: after a panic the old kernel is back in time; after a hang, when somebody resets it.
- */
+ * The next node has begun by then. */
 static void kernel_fails(void)
 {
     for (cau_msec after = 2 * MINUTE; after <= 17 * MINUTE; after += 15 * MINUTE) {
         struct fate fate = {.after = after, .falls_back = true};
-        run(&fate, 3, 1);
+        run(&fate, 5, 1);
         CU_ASSERT_EQUAL(p.cluster.why, CAU_WHY_KERNEL_FAILED);
-        CU_ASSERT_EQUAL(p.actions[CAU_ACT_RESTART], 1);
+        CU_ASSERT_EQUAL(p.actions[CAU_ACT_RESTART], after < 15 * MINUTE ? 1 : 2);
         CU_ASSERT_EQUAL(p.facts[0].standby, CAU_STANDBY_NO);
         puppet_done(&p);
     }

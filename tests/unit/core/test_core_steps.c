@@ -129,7 +129,7 @@ static void recovery_keeps_room_for_its_report(void)
     p.facts[0].standby = p.facts[1].standby = CAU_STANDBY_OURS;
     run_for(30);
     struct cau_actions actions = {.list = p.buffer, .capacity = 4};
-    cau_run_locked(p.core, &actions);
+    cau_run_end_recovery(p.core, &actions);
     CU_ASSERT_EQUAL(actions.count, 4);
     CU_ASSERT_EQUAL(p.buffer[1].record.type, CAU_REC_NODE_RESULT);
     CU_ASSERT_EQUAL(p.buffer[2].record.type, CAU_REC_CLUSTER_RESULT);
@@ -176,7 +176,7 @@ static void updates_are_found_with_and_without_the_index(void)
         CU_ASSERT_EQUAL(report(SCAN, 0, updates, count), 3);
         CU_ASSERT_EQUAL(report(SCAN, 0, updates, count), 0);
         CU_ASSERT_EQUAL(report(SCAN, 1, updates, count), 3);
-        CU_ASSERT_EQUAL(cau_to_install(p.core, cau_node_at(p.core, 0), 1), 3);
+        CU_ASSERT_EQUAL(cau_to_install(p.core, cau_node_at(p.core, 0), 1, UINT32_MAX), 3);
         puppet_done(&p);
     }
     prepare_for_updates(3);

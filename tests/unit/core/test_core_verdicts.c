@@ -24,36 +24,17 @@ static void set_up(void)
     CU_ASSERT_EQUAL(question, answer);                                                             \
     puppet_done(&p)
 
-static bool was_changed(void)
-{
-    node->stored.begun = true;
-    return cau_node_was_changed(p.core, node);
-}
-
-/* SPEC 3.5: an intent alone does not keep a node from being Canceled. */
-static void what_counts_as_done_to_a_node(void)
-{
-    GIVEN(node->intent = CAU_INTENT_SUSPEND, was_changed(), false);
-    GIVEN(node->attempt.install_unknown = true, was_changed(), true);
-    GIVEN(node->attempt.install_unknown = true, cau_node_was_changed(p.core, node), false);
-    GIVEN(node->restarts = 1, was_changed(), true);
-    GIVEN(node->suspended_ms = 1, was_changed(), true);
-    GIVEN(node->facts.restart_needed = true, was_changed(), true);
-    GIVEN((node->facts.restart_needed = true, node->stored.restart_for = CAU_FOR_EARLIER_RUN),
-          was_changed(), false);
-}
-
 /* What a successor reads, and then concludes if it finds the node in service. */
 static bool is_begun_for_a_successor(enum cau_intent intent, bool looks)
 {
     uint8_t record[1024];
-    node->stored.begun = true;
+    node->stored.work = CAU_WORK_DRAIN;
     node->intent = (uint8_t)intent;
     CU_ASSERT_TRUE(cau_load_progress(p.core, record, cau_progress(p.core, record, sizeof record)));
     if (looks) {
         cau_recover_node(p.core, node, &actions);
     }
-    return node->stored.begun;
+    return cau_was_worked_on(node);
 }
 
 /* SPEC 4.7, 5.4: a suspend counts as work until it is known to have had no effect. */
@@ -63,18 +44,18 @@ static void a_suspend_without_effect_is_no_work(void)
           true);
     GIVEN(node->stored.out = CAU_OUT_OURS, is_begun_for_a_successor(CAU_INTENT_SUSPEND, true),
           false);
-    GIVEN((node->stored.out = CAU_OUT_OURS, node->attempt.begun_before = true),
+    GIVEN((node->stored.out = CAU_OUT_OURS, node->attempt.drained_before = true),
           is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), true);
     GIVEN(node->stored.out = CAU_OUT_NO, is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), true);
     GIVEN(node->stored.out = CAU_OUT_OURS, is_begun_for_a_successor(CAU_INTENT_RESUME, true), true);
-    GIVEN((node->stored.begun = true, node->intent = CAU_INTENT_SUSPEND,
+    GIVEN((node->stored.work = CAU_WORK_DRAIN, node->intent = CAU_INTENT_SUSPEND,
            cau_recover_node(p.core, node, &actions)),
-          node->stored.begun, true);
+          cau_was_worked_on(node), true);
 }
 
 static bool owes_restart(enum cau_status status)
 {
-    node->stored.begun = true;
+    node->stored.work = CAU_WORK_DRAIN;
     cau_node_finish(p.core, node, status, CAU_WHY_NONE, &actions);
     return actions.list[actions.count - 1].record.restart_pending;
 }
@@ -119,8 +100,8 @@ static unsigned windows_lost_after_success(void)
 /* SPEC 2.13 */
 static void only_an_updated_node_resets_the_lost_windows(void)
 {
-    GIVEN(node->stored.begun = true, windows_lost_after_success(), 0);
-    GIVEN(node->stored.begun = false, windows_lost_after_success(), 1);
+    GIVEN(node->stored.work = CAU_WORK_DRAIN, windows_lost_after_success(), 0);
+    GIVEN(node->stored.work = 0, windows_lost_after_success(), 1);
 }
 
 /* SPEC 2.2 */
@@ -133,7 +114,8 @@ static void a_failed_scan_does_not_show_that_nothing_is_to_do(void)
 
 static bool has_nothing_to_do_after_a_boot(void)
 {
-    node->epoch.scanned = node->stored.begun = true;
+    node->epoch.scanned = true;
+    node->stored.work = CAU_WORK_DRAIN;
     node->facts.boot_id++;
     cau_down_seen(p.core, node);
     return cau_work_none(p.core, node);
@@ -167,7 +149,7 @@ static uint32_t offers_after(uint8_t code)
     struct cau_result result = {.updates = &update, .update_count = 1};
     cau_work_plugin_result(p.core, node, 0, &result, &actions);
     cau_work_plugin_result(p.core, node, 0, &(struct cau_result){.code = code}, &actions);
-    return cau_to_install(p.core, node, 0);
+    return cau_to_install(p.core, node, 0, UINT32_MAX);
 }
 
 /* SPEC 3.2 */
@@ -332,7 +314,6 @@ static void a_suspend_without_effect_leaves_no_attempt_below_zero(void)
 int main(void)
 {
     static const struct unit_test tests[] = {
-        {"what counts as done", what_counts_as_done_to_a_node},
         {"a suspend without effect", a_suspend_without_effect_is_no_work},
         {"who owes a restart", who_owes_a_restart},
         {"lost windows", only_an_updated_node_resets_the_lost_windows},

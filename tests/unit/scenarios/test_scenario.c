@@ -118,10 +118,10 @@ static void test_brief_omits_defaults(void)
                   "\"boot\": \"90s\", \"shutdown\": \"1s\"}]}");
     char *brief = scenario_write_brief(scenario);
 
-    CU_ASSERT_STRING_EQUAL(brief,
-                           "{\n  \"caucus\": 1,\n  \"cluster\": {\"name\": \"c\"},\n"
-                           "  \"nodes\": [{\"name\": \"a\", \"shutdown\": \"1s\"}],\n"
-                           "  \"coordinators\": [{\"name\": \"c1\", \"start\": \"0s\"}]\n}\n");
+    CU_ASSERT_STRING_EQUAL(
+        brief, "{\n  \"caucus\": 1,\n  \"cluster\": {\"name\": \"c\", \"detection\": \"6.6s\"},\n"
+               "  \"nodes\": [{\"name\": \"a\", \"shutdown\": \"1s\"}],\n"
+               "  \"coordinators\": [{\"name\": \"c1\", \"start\": \"0s\"}]\n}\n");
     free(brief);
     scenario_free(scenario);
 }
@@ -332,7 +332,8 @@ static void test_defaults(void)
     CU_ASSERT_EQUAL(s->nodes[2].boot.a, INT64_C(90000000000));
     CU_ASSERT_EQUAL(s->nodes[2].feature_set, 3016002);
     CU_ASSERT_EQUAL(s->start_ms, INT64_C(1893456000000));
-    CU_ASSERT_EQUAL(s->detection, INT64_C(2200000000));
+    CU_ASSERT_EQUAL(s->detection,
+                    INT64_C(8030000000)); /* token 3.65 s, and a fifth more for consensus */
     CU_ASSERT_EQUAL(s->repository_bandwidth, UINT64_C(125000000));
     CU_ASSERT_TRUE(s->sharing);
     CU_ASSERT_EQUAL(s->witness_site, CAU_NO_NODE);

@@ -6,15 +6,20 @@ from $CAUCUS_BUILD/tests/plain_runs. It exits with 1 unless all of this holds:
 
 - At least 95 % of the recommendations are the reference's or tie with it.
 - A recommendation stays the same if the values are given in reverse order.
+- `caucus policy check` accepts every recommended change, and no two seeds recommend opposite changes: a higher and a
+  lower number or duration, or two sites in opposite orders.
 - Verdicts are false no more often than their confidence of 95 % allows, and generous limits mostly get a PASS.
 - At least 92 % of the intervals contain the true value, and at least 85 % of those of each measure. All seeds and rows
   of a cluster share the reference's error, so the share of one measure varies more than that of all.
 """
 import argparse
 import hashlib
+import itertools
 import json
 import math
 import os
+import re
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -31,6 +36,7 @@ REFERENCE_SEED = 900000  # plus the cluster's number; the judged seeds are small
 BATCHES = 100
 REVERSED_EVERY = 5  # clusters
 NEAR_LIMIT_RUNS = 2000
+SECONDS = {"": 1, "s": 1, "m": 60, "h": 3600}
 INTERVALS_MIN = 100  # of one measure; the share of fewer says too little
 
 # The key in a row of the JSON, the sum of plain_runs, and for a mean the runs that it covers.
@@ -68,6 +74,15 @@ def read_estimate(row, key, true, runs, is_share, reference_runs):
         return reference.wilson_interval(value, runs, reference.Z_TWO_SIDED)
     half = (true.high - true.value) * math.sqrt(reference_runs / runs)
     return Estimate(value, value - half, value + half)
+
+
+def list_directions(old, new):
+    """Returns what a change from one value to another does, as pairs whose reverse is the opposite change."""
+    amounts = [re.fullmatch(r"(\d+)([smh]?)", value) for value in (old, new)]
+    if not all(amounts):
+        return set(itertools.combinations(new.split(","), 2))
+    before, after = (int(amount[1]) * SECONDS[amount[2]] for amount in amounts)
+    return {("less", "more") if after > before else ("more", "less")} if after != before else set()
 
 
 class Judge:
@@ -119,14 +134,38 @@ class Judge:
             print(f"  far off: {where}: {key} is {stated.value:.4g} ({stated.low:.4g} to {stated.high:.4g}), "
                   f"but truly {true.value:.4g} ({true.low:.4g} to {true.high:.4g})")
 
+    def check_changes(self, number, path, changes):
+        """Each change is a current value, a recommended one, and its flags."""
+        for _, _, flags in changes:
+            command = [os.environ["CAUCUS"], "policy", "check", "--on", str(path), "--jobs", "1", *shlex.split(flags)]
+            done = subprocess.run(command, capture_output=True, text=True, check=False)
+            self.counts.update(changes=1, accepted=done.returncode == 0)
+            if done.returncode != 0:
+                self.failures.append(f"cluster {number}: policy check rejects {flags}: {done.stdout}{done.stderr}")
+        default = str(len(json.loads(path.read_text())["nodes"]) // 3)  # of max_failed_nodes
+        directions = {pair for old, new, _ in changes
+                      for pair in list_directions(default if old == "default" else old, new)}
+        if any(pair[::-1] in directions for pair in directions):
+            self.counts.update(opposite=1)
+            self.failures.append(f"cluster {number}: seeds recommend opposite changes")
+
     def check_comparison(self, number, path, option, values, rows):
         losers = reference.rule_out({value: reference.average(batches) for value, batches in rows.items()})
         acceptable = reference.find_acceptable(rows) | (set(rows) - set(losers))
-        choices = []
+        choices, changes = [], set()
         for seed in self.seeds:
             answer = self.run_forecast(path, seed, "--vary", f"{option}={';'.join(values)}")
             choice = answer["Recommended"]["Options"][option]
+            held = answer["Recommended"]["Flags"].partition(" --max-lost-nodes ")[2]
+            if held:  # a row that the command has added, which the reference must simulate too
+                added = f"{choice}, max_lost_nodes={held}"
+                rows = {**rows, added: self.run_reference(number, json.loads(path.read_text()),
+                                                          {option: choice, "max_lost_nodes": held})}
+                choice = added
             choices.append(choice)
+            if not answer["KeepCurrent"]:
+                changes.add((answer["Current"]["Options"][option], answer["Recommended"]["Options"][option],
+                             answer["Recommended"]["Flags"]))
             # The check's verdicts have a judge of their own.
             dropped = {row["Options"][option] for row in answer["Rows"] if row.get("RejectedByCheck")} - {choice}
             rest = {value: batches for value, batches in rows.items() if value not in dropped}
@@ -134,16 +173,17 @@ class Judge:
             is_acceptable = exact or choice in acceptable
             self.counts.update(recommendations=1, exact=exact, acceptable=is_acceptable)
             if not is_acceptable:
-                print(f"  wrong advice: seed {seed}: {option}={choice} loses in {losers[choice]}")
+                print(f"  wrong advice: seed {seed}: {option}={choice} loses in {losers.get(choice, 'the reference')}")
             for value, row in {row["Options"][option]: row for row in answer["Rows"] + [answer["Current"]]}.items():
                 self.check_figures(f"seed {seed}, {option}={value}", row, answer["Runs"], rows[value])
+        self.check_changes(number, path, changes)
         print(f"  advice: {' '.join(choices)}; reference: {' '.join(value for value in rows if value not in losers)}" +
               "".join(f"; {value} loses in {name}" + " (too close to call)" * (value in acceptable)
                       for value, name in losers.items()))
         if number % REVERSED_EVERY == 0:
             answer = self.run_forecast(path, self.seeds[0], "--vary", f"{option}={';'.join(reversed(values))}")
             self.counts.update(reversals=1)
-            if answer["Recommended"]["Options"][option] != choices[0]:
+            if answer["Recommended"]["Options"][option] != choices[0].partition(", max_lost_nodes")[0]:
                 self.failures.append(f"cluster {number}: the order of the values decides")
 
     def check_verdicts(self, number, path, seed, limits, truths, *flags):
@@ -225,6 +265,8 @@ class Judge:
         counts = self.counts
         self.report_share("recommendations that are the reference's or tie with it", counts["acceptable"],
                           counts["recommendations"], 0.95, f", {counts['exact']} without allowing for its error")
+        print(f"recommended changes that policy check accepts: {counts['accepted']} of {counts['changes']}")
+        print(f"clusters on which seeds recommend opposite changes: {counts['opposite']}")
         print(f"comparisons repeated in reverse order: {counts['reversals']}")
         print("verdicts: " + ", ".join(f"{counts[name]} {name}" for name in ("PASS", "FAIL", "INCONCLUSIVE")))
         self.report_verdicts("PASS")

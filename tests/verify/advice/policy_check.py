@@ -7,7 +7,8 @@ both. Each variant gives two changes, from the profile and back to it. Every oth
 The reference simulates a profile with the cluster's own failure rates, and with each kind of bad update alone, on all
 nodes and for two kinds also on a random half of them. A change is clearly less safe if some figure of safety rises by over
 twice its documented threshold, with 99 % confidence. It is harmless if none rises by over half of its threshold. Other
-changes are only counted.
+changes are only counted. As in the check's documented rules, a weaker service guard is always less safe, and an old
+profile is simulated without a stop_after that the new one has removed.
 
 Exits with 1 unless at least 95 % of the former are rejected, at most 5 % of the latter, and no unchanged profile.
 """
@@ -137,9 +138,11 @@ def judge_cluster(folder: Path, number: int) -> list[tuple[str, bool]]:
     verdicts = []
     for edited in variants:
         edit = {key: value for key, value in edited.items() if profile.get(key) != value}
-        truths = [run_reference(folder, number, scenario, one) for one in (profile, edited)]
-        for verb, old, new, truth in (("add", profile, edited, truths), ("remove", edited, profile, truths[::-1])):
-            label, figure = classify(*truth)
+        for verb, old, new in (("add", profile, edited), ("remove", edited, profile)):
+            repaired = {key: value for key, value in old.items() if key != "stop_after"}
+            label, figure = classify(*(run_reference(folder, number, scenario, one) for one in (repaired, new)))
+            if new.get("drain_only_for_restart") and not old.get("drain_only_for_restart"):
+                label, figure = "less safe", "it weakens the service guard"
             rejects, keys = run_check(folder, scenario, old, new)
             verdicts.append((label, rejects))
             wrong = label == ("harmless" if rejects else "less safe")

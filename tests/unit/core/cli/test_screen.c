@@ -119,6 +119,17 @@ static void test_down(void)
            "node2  Waiting      14m32s  waits for node1, which is down\n"
            "node3  Waiting      14m32s  node1 is out of service, and quorum cannot spare another "
            "node\n");
+
+    begin(2);
+    node(0, CAU_NODE_INSTALLING, 10 * MIN, CAU_WHY_NODE_UNREACHABLE, 1);
+    nodes[0].gone_since = START + 14 * MIN;
+    nodes[0].gone_until = CAU_NEVER;
+    expect(
+        110, 24,
+        "prod  Updating  14m32s  votes 4 of 5, quorate  failed 1 of at most 2\n"
+        "\n"
+        "node1  Installing    4m32s  unreachable for 32s; check its network, login and firewall\n"
+        "node2  Waiting      14m32s  waits for node1, which is unreachable\n");
 }
 
 static void test_wide_and_narrow(void)

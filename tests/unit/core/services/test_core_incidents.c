@@ -108,9 +108,9 @@ static void test_half_must_be_gone(void)
     RETRIED("");
     set(0, "a", CAU_SUSPECT_REPLACED);
     RETRIED("");
-    cau_incidents_on_scan(&store, 0, 1, false);
+    cau_incidents_on_scan(&store, 0, 1, false, false);
     RETRIED("cd");
-    cau_incidents_on_scan(&store, 0, 1, true); /* the mirror has caught up */
+    cau_incidents_on_scan(&store, 0, 1, true, false); /* the mirror has caught up */
     RETRIED("");
 }
 
@@ -143,6 +143,32 @@ static void test_acquittal_is_shared(void)
     set(0, "d", CAU_SUSPECT_INSTALLED);
     apply(0, CAU_MARK_ACQUIT, "", false);
     WITHHELD("abc");
+}
+
+/* Web has failed on node 0 for `failed`. Node 1 has the same updates, and passes its trial. */
+static void acquit_beside(struct cau_cause failed, enum cau_reason why)
+{
+    memset(&data, 0, sizeof data);
+    apply(0, CAU_MARK_BLAME, "ab", false);
+    apply(1, CAU_MARK_BLAME, "ab", false);
+    data.marks[0].cause.by_monitor = failed.by_monitor;
+    data.marks[0].cause.promotion = failed.promotion;
+    data.marks[1].cause.why = (uint8_t)why;
+    apply(1, CAU_MARK_CLEAR, "", false);
+}
+
+static void test_weaker_evidence_is_not_shared(void)
+{
+    acquit_beside((struct cau_cause){0}, CAU_WHY_SERVICE_FAILED);
+    WITHHELD("");
+    acquit_beside((struct cau_cause){0}, CAU_WHY_CANNOT_HOST);
+    WITHHELD("ab");
+    acquit_beside((struct cau_cause){0}, CAU_WHY_SERVICE_NOT_RECOVERED);
+    WITHHELD("ab");
+    acquit_beside((struct cau_cause){.by_monitor = true}, CAU_WHY_SERVICE_FAILED);
+    WITHHELD("ab");
+    acquit_beside((struct cau_cause){.promotion = true}, CAU_WHY_SERVICE_FAILED);
+    WITHHELD("ab");
 }
 
 static void test_culprits_are_remembered(void)
@@ -218,7 +244,7 @@ static void test_try_ends_the_rollback(void)
     begin("a", false);
     apply(0, CAU_MARK_ROLL_BACK, "", false);
     set(0, "b", CAU_SUSPECT_INSTALLED);
-    cau_incidents_on_unfinished(&store, 0, 1);
+    cau_incidents_on_scan(&store, 0, 1, true, true);
     CU_ASSERT_EQUAL(cau_suspect_state(&store, 0, 1), CAU_SUSPECT_INSTALLED);
 }
 
@@ -234,13 +260,60 @@ static void test_manual_rollback_stands(void)
     WITHHELD("abcd");
 }
 
+static uint32_t next_letter(const void *ctx, uint32_t update)
+{
+    (void)ctx;
+    return update + 1;
+}
+
+static bool needs_undo(char letter)
+{
+    return cau_suspect_needs_undo(&store, 0, (uint32_t)(letter - 'a'), next_letter, NULL);
+}
+
+/* Each update replaces the one before it. */
+static void test_what_is_undone(void)
+{
+    memset(&data, 0, sizeof data);
+    apply(0, CAU_MARK_BLAME, "abc", false);
+    set(0, "ab", CAU_SUSPECT_REPLACED);
+    CU_ASSERT(needs_undo('a') && needs_undo('b') && needs_undo('c') && !needs_undo('d'));
+    set(0, "c", CAU_SUSPECT_REPLACED); /* by d, which is no suspect */
+    CU_ASSERT(!needs_undo('a') && !needs_undo('b') && !needs_undo('c'));
+}
+
+static bool has_letter(const void *ctx, uint32_t update, const char *name)
+{
+    (void)ctx;
+    return (uint32_t)(*name - 'a') == update;
+}
+
+static void test_keep_suspects(void)
+{
+    char first[] = "a", unknown[] = "d", *names[] = {first, unknown};
+    struct cau_keep keep = {names, 2, has_letter, NULL};
+    memset(&data, 0, sizeof data);
+    fail_with("ab", false);
+    CU_ASSERT(cau_keep_find_unknown(&store, &keep) == unknown);
+    cau_incidents_keep(&store, &keep, NULL);
+    keep.count = 1;
+    cau_incidents_keep(&store, &keep, &data.list[0].run);
+    CU_ASSERT_EQUAL(cau_suspect_state(&store, 0, 1), CAU_SUSPECT_UNDONE);
+    cau_incidents_keep(&store, &keep, NULL);
+    CU_ASSERT_EQUAL(cau_suspect_state(&store, 0, 0), CAU_SUSPECT_UNDONE);
+    CU_ASSERT_EQUAL(cau_suspect_state(&store, 0, 1), CAU_SUSPECT_NONE);
+}
+
 static const struct unit_test tests[] = {
+    {"a rollback undoes a replaced suspect only if it would return", test_what_is_undone},
+    {"keep_suspects releases the other suspects of earlier runs", test_keep_suspects},
     {"the suspects that the service does not use are tried first", test_others_go_first},
     {"likely culprits are tried once half of them are gone", test_half_must_be_gone},
     {"a doubtful incident has one try at once", test_doubt_has_one_try},
     {"after two failed tries nothing is tried", test_two_failed_tries},
     {"what a person has undone is not tried, and stays withheld", test_manual_rollback_stands},
     {"only the failed service acquits for all nodes", test_acquittal_is_shared},
+    {"a node acquits no other that needs more evidence", test_weaker_evidence_is_not_shared},
     {"likely culprits stay withheld after their incident", test_culprits_are_remembered},
     {"a fix that was not checked is still a fix", test_unchecked_fix},
     {"a kept suspect needs evidence after two further failures", test_kept_suspect},

@@ -1,388 +1,358 @@
 /* Which copies are outdated, and which bans they need [SPEC 9.24, 9.25]. */
+#include "core/services/agents.h"
 #include "core/services/copies.h"
 #include "tests/lib/unit.h"
+
+#include <string.h>
 
 enum {
     REPLICA = CAU_INSTANCE_RUNNING,
     LAGGING = REPLICA | CAU_INSTANCE_BEHIND,
     PRIMARY = REPLICA | CAU_INSTANCE_PROMOTED,
+    MONITOR_MS = 10000,
 };
 
 #define COPY(...) ((struct cau_copy){__VA_ARGS__})
-#define UP(...)   COPY(.online = true, .in_service = true, .instance = __VA_ARGS__)
-#define OUT(...)                                                                                   \
-    COPY(.online = true, .suspended = true, .drained = true, .noted = true, .note = __VA_ARGS__)
-#define DRAINED OUT(CAU_COPY_LEFT_BEHIND)
-#define DOWN    COPY(.online = false)
+#define UP(...)   COPY(.online = true, .in_service = true, .is_planned = true, __VA_ARGS__)
+#define OUT(...)  COPY(.online = true, .suspended = true, .drained = true, __VA_ARGS__)
+#define LEADS     UP(.instance = PRIMARY)
+#define FOLLOWS   UP(.instance = REPLICA, .in_sync = CAU_FACT_GOOD)
+#define LAGS      UP(.instance = LAGGING, .in_sync = CAU_FACT_BAD)
+#define STOPPED   UP(.instance = 0)
+#define DRAINED   OUT(.is_dormant = true)
+#define UNFENCED  COPY(.instance = PRIMARY)
+#define DOWN      COPY(.is_dormant = true)
 
 static struct cau_service service;
 static cau_msec now = 1000;
-static bool omits_loss;
-static struct cau_copy_record records[2]; /* the tests are about the first */
+static struct cau_copy list[3]; /* the tests are about the first */
+static struct cau_copy_record records[3];
+static uint8_t written; /* the first copy's ban in the cluster */
 
 static void start_coordinator(void)
 {
-    service = (struct cau_service){
-        .serves = true, .promotable = true, .needs_primary = true, .configured = 2};
-    records[0] = records[1] = (struct cau_copy_record){0};
-    omits_loss = false;
+    memset(records, 0, sizeof records);
 }
 
-/* Returns the ban that the first copy needs after this view. */
+static void set_up(struct cau_replication_setup setup)
+{
+    service = (struct cau_service){.serves = true,
+                                   .promotable = true,
+                                   .needs_primary = true,
+                                   .configured = 3,
+                                   .monitor_ms = MONITOR_MS,
+                                   .protection = cau_protection_of(&setup)};
+    written = CAU_BAN_NONE;
+    start_coordinator();
+}
+
+static struct cau_copies describe(struct cau_copy own, struct cau_copy peer, struct cau_copy third)
+{
+    own.ban = written;
+    memcpy(list, (struct cau_copy[]){own, peer, third}, sizeof list);
+    service.now.running =
+        (uint32_t)((own.instance != 0) + (peer.instance != 0) + (third.instance != 0));
+    return (struct cau_copies){&service, list, 3};
+}
+
+/* Returns the ban that the first copy needs after this view, and writes it. */
+static uint8_t see_three(struct cau_copy own, struct cau_copy peer, struct cau_copy third)
+{
+    const struct cau_copies copies = describe(own, peer, third);
+    cau_copies_update(records, &copies, ++now);
+    written = records[0].ban;
+    return written;
+}
+
 static uint8_t see(struct cau_copy own, struct cau_copy peer)
 {
-    service.now.running = (own.instance != 0) + (uint32_t)(peer.instance != 0);
-    service.now.promoted = (own.instance == PRIMARY) + (uint32_t)(peer.instance == PRIMARY);
-    cau_copies_update(records, (struct cau_copy[]){own, peer}, 2, &service, omits_loss, now);
-    return records[0].ban;
+    return see_three(own, peer, COPY(.online = true));
 }
 
-static void drain_replica(void)
+static bool drain_bans(struct cau_copy own, struct cau_copy peer, uint32_t index)
 {
-    start_coordinator();
-    see(UP(REPLICA), UP(PRIMARY));
-    CU_ASSERT_EQUAL(see(DRAINED, UP(PRIMARY)), CAU_BAN_NONE);
+    const struct cau_copies copies = describe(own, peer, COPY(.online = true));
+    return cau_drain_bans_copy(&copies, 0, index, false);
 }
 
-static void ban_lasts_until_a_primary_stays(void)
+static void drain_replica(struct cau_replication_setup setup)
 {
-    drain_replica();
-    CU_ASSERT_EQUAL(see(DRAINED, COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE);
-    const struct cau_copy banned = UP(0, .ban = CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(see(banned, UP(REPLICA)), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(see(banned, UP(PRIMARY, .will_be_demoted = true)), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(see(banned, UP(PRIMARY, .strands_follower = true)), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(see(banned, UP(PRIMARY)), CAU_BAN_NONE);
-    CU_ASSERT_TRUE(records[0].needs_hold);
+    set_up(setup);
+    see(FOLLOWS, LEADS);
+    written = drain_bans(FOLLOWS, LEADS, 0) ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+    see(DRAINED, LEADS);
 }
 
-static void absent_copy_gets_a_hold_for_its_ban(void)
+#define AGENT(...) ((struct cau_replication_setup){.agents = __VA_ARGS__})
+
+static void a_drain_bans_replicas(void)
 {
-    drain_replica();
-    CU_ASSERT_EQUAL(see(COPY(.ban = CAU_BAN_INSTANCE), UP(PRIMARY)), CAU_BAN_NONE);
-    CU_ASSERT_TRUE(records[0].needs_hold);
+    set_up(AGENT("redis"));
+    CU_ASSERT_TRUE(drain_bans(FOLLOWS, LEADS, 0));
+    CU_ASSERT_FALSE(drain_bans(FOLLOWS, LEADS, 1));
+    CU_ASSERT_FALSE(drain_bans(LEADS, FOLLOWS, 0));
+    CU_ASSERT_FALSE(drain_bans(FOLLOWS, FOLLOWS, 0)); /* nothing takes writes */
+    CU_ASSERT_FALSE(drain_bans(STOPPED, LEADS, 0));   /* the node has no copy */
+    CU_ASSERT_TRUE(drain_bans(LEADS, DOWN, 1));       /* it would replace the only good copy */
+    CU_ASSERT_FALSE(drain_bans(FOLLOWS, LEADS, 2));
+    const struct cau_copies copies = describe(FOLLOWS, LEADS, STOPPED);
+    CU_ASSERT_TRUE(cau_drain_bans_copy(&copies, 0, 2, true)); /* it moves to a spare node */
+    set_up(AGENT("galera"));
+    CU_ASSERT_FALSE(drain_bans(FOLLOWS, LEADS, 0));
+    set_up(AGENT("redis", .stateless = true));
+    CU_ASSERT_FALSE(drain_bans(FOLLOWS, LEADS, 0));
 }
 
-static void old_score_lifts_no_ban(void)
+static void only_evidence_lifts_a_ban(void)
 {
-    drain_replica();
-    service.score_proves_sync = true;
-    service.monitor_ms = 30000;
-    const struct cau_copy own = UP(REPLICA, .ban = CAU_BAN_PROMOTION),
-                          peer = UP(PRIMARY, .strands_follower = true);
-    CU_ASSERT_EQUAL(see(own, peer), CAU_BAN_PROMOTION);
-    now += 29999;
-    CU_ASSERT_EQUAL(see(own, peer), CAU_BAN_PROMOTION);
-    now++;
-    CU_ASSERT_EQUAL(see(own, peer), CAU_BAN_NONE);
+    drain_replica(AGENT("redis"));
+    CU_ASSERT_EQUAL(see(OUT(.instance = REPLICA, .in_sync = CAU_FACT_GOOD), LEADS),
+                    CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(LAGS, LEADS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_CATCH_UP);
+    now += 100 * MONITOR_MS;
+    CU_ASSERT_EQUAL(see(LAGS, LEADS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(FOLLOWS, UNFENCED), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(FOLLOWS, DOWN), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_PRIMARY);
+    start_coordinator();
+    CU_ASSERT_EQUAL(see(LAGS, LEADS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_NONE);
+    CU_ASSERT_TRUE(records[0].ban_is_due);
+    written = CAU_BAN_PROMOTION; /* the primary fails before the ban is gone */
+    CU_ASSERT_EQUAL(see(LAGS, UNFENCED), CAU_BAN_NONE);
 }
 
-static void ban_outlasts_a_start_that_was_under_way(void)
+static void a_score_counts_after_a_monitor_interval(void)
 {
-    const struct cau_copy leaving = UP(PRIMARY, .will_be_demoted = true);
-    for (int views_until_written = 0; views_until_written < 3; views_until_written++) {
-        start_coordinator();
-        see(UP(REPLICA), UP(PRIMARY));
-        CU_ASSERT_EQUAL(see(UP(0), leaving), CAU_BAN_INSTANCE);
-        for (int i = 0; i < views_until_written; i++) {
-            CU_ASSERT_EQUAL(see(UP(REPLICA), leaving), CAU_BAN_INSTANCE);
-        }
-        CU_ASSERT_EQUAL(see(UP(REPLICA, .ban = CAU_BAN_INSTANCE), leaving), CAU_BAN_INSTANCE);
-        CU_ASSERT_EQUAL(see(UP(REPLICA, .ban = CAU_BAN_INSTANCE), UP(PRIMARY)), CAU_BAN_NONE);
-        CU_ASSERT_TRUE(records[0].needs_hold);
-        see(UP(REPLICA, .has_hold = true), UP(PRIMARY));
-        CU_ASSERT_EQUAL(records[0].state, CAU_COPY_CURRENT);
-    }
+    const struct cau_copy unmeasured = UP(.instance = REPLICA);
+    drain_replica(AGENT("SAPHana"));
+    CU_ASSERT_EQUAL(see(unmeasured, LEADS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_EVIDENCE);
+    now += MONITOR_MS;
+    CU_ASSERT_EQUAL(see(unmeasured, LEADS), CAU_BAN_NONE);
+
+    drain_replica(AGENT("mysql")); /* its first score would displace the primary */
+    CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_PROMOTION);
+    now += MONITOR_MS;
+    CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_NONE);
+
+    drain_replica(AGENT("drbd"));
+    CU_ASSERT_EQUAL(see(unmeasured, DOWN), CAU_BAN_PROMOTION); /* it keeps its vote */
+    see(unmeasured, LEADS);
+    now += MONITOR_MS;
+    CU_ASSERT_EQUAL(see(UP(.instance = REPLICA, .in_sync = CAU_FACT_BAD), LEADS),
+                    CAU_BAN_PROMOTION);
 }
 
-static void exceptions_have_no_ban(void)
+static void a_former_primary_is_banned_for_its_successor(void)
 {
-    drain_replica();
-    CU_ASSERT_EQUAL(see(OUT(CAU_COPY_LEFT_BEHIND, .ban = CAU_BAN_WAIVED), DOWN), CAU_BAN_WAIVED);
-    service.waits_for_copies = true;
-    CU_ASSERT_EQUAL(see(DRAINED, COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE); /* not fenced yet */
-    CU_ASSERT_EQUAL(see(UP(0, .ban = CAU_BAN_INSTANCE), DOWN), CAU_BAN_NONE);
-    CU_ASSERT_TRUE(records[0].awaits_primary);
-    drain_replica();
-    service.stateless = true;
-    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
-    CU_ASSERT_FALSE(records[0].awaits_primary);
+    set_up(AGENT("redis"));
+    see(LEADS, FOLLOWS);
+    CU_ASSERT_EQUAL(see(DRAINED, FOLLOWS), CAU_BAN_NONE);
+    cau_copy_lose_sight(&records[0], now);
+    CU_ASSERT_EQUAL(see(DRAINED, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(DRAINED, COPY(.failed_as_primary = true)), CAU_BAN_PROMOTION);
+
+    set_up(AGENT("redis")); /* a successor may have come and gone */
+    see(LEADS, FOLLOWS);
+    see(DRAINED, FOLLOWS);
+    cau_copy_lose_sight(&records[0], now);
+    now += 60000;
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_PROMOTION);
+
+    set_up(AGENT("redis")); /* but not if all others were banned */
+    service.configured = 2;
+    CU_ASSERT_EQUAL(see(DRAINED, COPY(.is_dormant = true, .ban = CAU_BAN_PROMOTION)), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_PROMOTION);
+
+    set_up(AGENT("redis")); /* an administrator may have stopped the successor */
+    CU_ASSERT_EQUAL(see(DRAINED, STOPPED), CAU_BAN_PROMOTION);
+
+    set_up(AGENT("redis")); /* it has returned before the promotion */
+    see(LEADS, FOLLOWS);
+    see(DRAINED, FOLLOWS);
+    see(UP(.instance = REPLICA), FOLLOWS);
+    CU_ASSERT_EQUAL(see(LAGS, LEADS), CAU_BAN_PROMOTION);
 }
 
-static void drained_primary_is_current_while_watched(void)
+static enum cau_hold hold_of(struct cau_copy own, struct cau_copy peer)
 {
-    start_coordinator();
-    see(UP(PRIMARY), UP(REPLICA));
-    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
-    cau_copy_lose_sight(&records[0], false);
-    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
-
-    start_coordinator();
-    see(UP(PRIMARY), UP(REPLICA));
-    CU_ASSERT_EQUAL(see(DRAINED, COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE);
-
-    start_coordinator(); /* it is promoted just before its standby takes effect */
-    see(UP(REPLICA), UP(PRIMARY));
-    see(OUT(CAU_COPY_LEFT_BEHIND, .instance = PRIMARY), DOWN);
-    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
-
-    start_coordinator(); /* its standby has ended while the promotion was under way */
-    see(UP(PRIMARY), UP(REPLICA));
-    see(DRAINED, UP(REPLICA));
-    CU_ASSERT_EQUAL(see(UP(0), COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE);
+    const struct cau_copies copies = describe(own, peer, COPY(.online = true));
+    return cau_drain_holds_copy(&copies, 0);
 }
 
-static void successor_uses_the_note(void)
+static void a_copy_that_was_held_back_is_banned_once_it_may_start(void)
 {
-    start_coordinator();
-    CU_ASSERT_EQUAL(see(OUT(CAU_COPY_ALONE), DOWN), CAU_BAN_NONE);
-    see(OUT(CAU_COPY_ABSENT), UP(PRIMARY));
-    CU_ASSERT_FALSE(records[0].is_held);
-    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
-}
+    const struct cau_copy excluded = COPY(.online = true, .in_service = true, .is_excluded = true);
+    set_up(AGENT("redis"));
+    CU_ASSERT_EQUAL(hold_of(excluded, LEADS), CAU_HOLD_BESIDE_PRIMARY);
+    CU_ASSERT_EQUAL(hold_of(DOWN, LEADS), CAU_HOLD_BESIDE_PRIMARY);
+    CU_ASSERT_EQUAL(hold_of(STOPPED, LEADS), CAU_HOLD_BESIDE_PRIMARY); /* it is about to start */
+    CU_ASSERT_EQUAL(hold_of(FOLLOWS, LEADS), CAU_HOLD_NONE);
+    CU_ASSERT_EQUAL(hold_of(DOWN, DOWN), CAU_HOLD_WITHOUT_PRIMARY);
+    CU_ASSERT_EQUAL(hold_of(COPY(.online = true, .in_service = true), LEADS), CAU_HOLD_NONE);
 
-static void absent_copy_is_banned_if_the_run_is_involved(void)
-{
-    start_coordinator();
-    see(UP(REPLICA), UP(PRIMARY));
-    see(DOWN, UP(PRIMARY));
-    CU_ASSERT_EQUAL(see(DOWN, DOWN), CAU_BAN_INSTANCE);
-
-    const struct cau_copy absent = COPY(.note = CAU_COPY_LEFT_BEHIND);
-    start_coordinator();
-    see(absent, UP(PRIMARY)); /* it was down before the run */
-    CU_ASSERT_EQUAL(see(absent, DOWN), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see(absent, DRAINED), CAU_BAN_INSTANCE);
-}
-
-static void promotion_counts_until_measured(void)
-{
-    drain_replica();
-    see(UP(LAGGING), UP(PRIMARY));
-    see(UP(REPLICA), DOWN); /* nothing is measured without a primary */
-    see(UP(PRIMARY), DOWN);
-    CU_ASSERT_TRUE(records[0].promoted_outdated);
-
-    drain_replica();
-    see(UP(REPLICA), UP(PRIMARY));
-    see(UP(LAGGING), UP(PRIMARY)); /* the primary is stopping */
-    see(UP(PRIMARY), DOWN);
-    CU_ASSERT_FALSE(records[0].promoted_outdated);
-
-    drain_replica();
-    see(UP(PRIMARY), UP(PRIMARY));
-    CU_ASSERT_FALSE(records[0].promoted_outdated);
-
-    start_coordinator();
-    see(UP(PRIMARY, .has_hold = true, .unconfirmed = true), DOWN);
-    CU_ASSERT_TRUE(records[0].promoted_outdated);
-
-    start_coordinator();
-    see(UP(PRIMARY, .has_hold = true), DOWN);
-    CU_ASSERT_FALSE(records[0].promoted_outdated);
-
-    start_coordinator();
-    see(UP(PRIMARY, .has_hold = true, .unconfirmed = true, .ban = CAU_BAN_WAIVED), DOWN);
-    CU_ASSERT_FALSE(records[0].promoted_outdated);
-
-    start_coordinator();
-    see(UP(REPLICA), UP(REPLICA)); /* without a primary, this is no proof */
-    see(UP(LAGGING), UP(PRIMARY));
-    see(UP(PRIMARY), DOWN);
-    CU_ASSERT_TRUE(records[0].promoted_outdated);
-}
-
-static void hold_records_whether_the_copy_has_caught_up(void)
-{
-    start_coordinator();
-    see(UP(LAGGING, .has_hold = true, .unconfirmed = true), UP(PRIMARY));
-    CU_ASSERT_FALSE(records[0].is_confirmed);
-    see(UP(REPLICA, .has_hold = true, .unconfirmed = true), UP(PRIMARY));
-    CU_ASSERT_TRUE(records[0].is_confirmed);
-}
-
-static void primary_that_has_left_unseen_may_have_been_replaced(void)
-{
-    const struct cau_copy awaited = COPY(.has_hold = true, .unconfirmed = true);
-    start_coordinator();
-    see(awaited, UP(PRIMARY, .left_while_held = true));
-    CU_ASSERT_TRUE(records[1].promoted_outdated);
-    CU_ASSERT_TRUE(records[0].is_confirmed); /* the next run does not stop for it again */
-
-    start_coordinator();
-    see(awaited, COPY(.instance = PRIMARY, .left_while_held = true)); /* not fenced yet */
-    CU_ASSERT_FALSE(records[1].promoted_outdated || records[0].is_confirmed);
-    see(awaited, UP(REPLICA, .left_while_held = true));
-    see(awaited, UP(PRIMARY, .left_while_held = true)); /* this return was seen */
-    CU_ASSERT_FALSE(records[1].promoted_outdated);
-    CU_ASSERT_TRUE(records[0].lacks_hold);
-}
-
-static void outdated_copy_is_banned_after_a_loss_of_quorum(void)
-{
-    start_coordinator();
-    see(UP(LAGGING), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0], true);
-    cau_copy_lose_sight(&records[1], true);
-    CU_ASSERT_EQUAL(see(UP(0), UP(0)), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(records[1].ban, CAU_BAN_NONE);
-
-    start_coordinator(); /* no-quorum-policy=demote has left it running */
-    see(UP(LAGGING), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0], true);
-    CU_ASSERT_EQUAL(see(UP(REPLICA), UP(0)), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(see(UP(0, .ban = CAU_BAN_INSTANCE), UP(0)), CAU_BAN_INSTANCE);
-
-    start_coordinator(); /* after a new start, this agent compares all copies */
-    service.waits_for_copies = true;
-    see(UP(LAGGING), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0], true);
-    CU_ASSERT_EQUAL(see(UP(REPLICA), UP(0)), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(see(UP(0, .ban = CAU_BAN_INSTANCE), UP(0)), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see(UP(REPLICA), UP(REPLICA)), CAU_BAN_NONE);
-
-    start_coordinator();
-    see(UP(LAGGING), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0], true);
-    CU_ASSERT_EQUAL(see(UP(LAGGING), UP(PRIMARY)), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see(UP(REPLICA), DOWN), CAU_BAN_NONE);
-
-    start_coordinator(); /* it may have caught up while only the coordinator was cut off */
-    see(UP(LAGGING), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0], false);
-    CU_ASSERT_EQUAL(see(UP(REPLICA), DOWN), CAU_BAN_NONE);
-}
-
-static void failed_copy_gets_a_hold_beside_a_returned_primary(void)
-{
-    start_coordinator();
-    see(UP(PRIMARY), UP(REPLICA));
-    see(UP(0), DRAINED);
-    see(UP(0), UP(PRIMARY));
-    CU_ASSERT_TRUE(records[0].lacks_hold);
-    see(UP(LAGGING, .has_hold = true), UP(PRIMARY));
-    CU_ASSERT_FALSE(records[0].lacks_hold || records[0].hold_is_stale);
-    see(UP(REPLICA, .has_hold = true), UP(PRIMARY));
-    CU_ASSERT_TRUE(records[0].hold_is_stale);
-}
-
-static void copy_that_stops_during_the_run_gets_a_hold(void)
-{
-    const struct cau_copy absent = COPY(.note = CAU_COPY_LEFT_BEHIND);
-    start_coordinator();
-    see(absent, UP(PRIMARY)); /* it was down before the run */
-    CU_ASSERT_FALSE(records[0].lacks_hold);
-
-    start_coordinator();
-    see(UP(REPLICA), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0], false);
-    see(absent, UP(PRIMARY));
-    CU_ASSERT_TRUE(records[0].lacks_hold);
-    see(COPY(.has_hold = true, .unconfirmed = true), UP(PRIMARY));
-    CU_ASSERT_TRUE(records[0].is_confirmed);
-    CU_ASSERT_EQUAL(see(COPY(.has_hold = true), DOWN), CAU_BAN_INSTANCE);
-
-    start_coordinator(); /* the whole service restarts, which begins with the demotion */
-    see(UP(REPLICA), UP(PRIMARY, .will_be_demoted = true));
-    CU_ASSERT_EQUAL(see(UP(0), UP(0)), CAU_BAN_NONE);
-
-    start_coordinator(); /* the replica crashes before that demotion */
-    see(UP(REPLICA), UP(PRIMARY));
-    CU_ASSERT_EQUAL(see(UP(0), UP(PRIMARY, .will_be_demoted = true)), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(see(UP(0), UP(0)), CAU_BAN_INSTANCE);
-
-    start_coordinator(); /* it has become a spare node */
-    see(UP(REPLICA), UP(PRIMARY));
-    service.now.running = 2;
-    cau_copies_update(records, (struct cau_copy[]){UP(0), UP(PRIMARY)}, 2, &service, omits_loss,
-                      now);
-    see(absent, UP(PRIMARY));
-    CU_ASSERT_FALSE(records[0].lacks_hold);
-
-    start_coordinator(); /* it has become one after it got its hold */
-    see(UP(REPLICA), UP(PRIMARY));
-    see(UP(0), UP(PRIMARY));
-    see(UP(0, .has_hold = true), UP(PRIMARY));
-    CU_ASSERT_FALSE(records[0].hold_is_stale);
-    service.now.running = 2;
-    cau_copies_update(records, (struct cau_copy[]){UP(0, .has_hold = true), UP(PRIMARY)}, 2,
-                      &service, omits_loss, now);
-    CU_ASSERT_TRUE(records[0].hold_is_stale);
-}
-
-static void failed_primary_may_have_taken_writes(void)
-{
-    const struct cau_copy failed = UP(0, .failed_as_primary = true);
-    start_coordinator();
-    see(UP(PRIMARY), UP(REPLICA));
-    CU_ASSERT_EQUAL(see(DRAINED, failed), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(see(DRAINED, UP(0)), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(records[1].ban, CAU_BAN_NONE);
-
-    start_coordinator(); /* it does not outdate itself */
-    see(UP(PRIMARY), UP(REPLICA));
-    CU_ASSERT_EQUAL(see(OUT(CAU_COPY_LEFT_BEHIND, .failed_as_primary = true), UP(REPLICA)),
+    CU_ASSERT_EQUAL(see(OUT(.hold = CAU_HOLD_BESIDE_PRIMARY, .is_excluded = true), LEADS),
                     CAU_BAN_NONE);
+    start_coordinator();
+    CU_ASSERT_EQUAL(see(OUT(.hold = CAU_HOLD_BESIDE_PRIMARY), DOWN), CAU_BAN_PROMOTION);
 
-    drain_replica();
-    see(failed, DOWN);
+    set_up(AGENT("redis"));
+    CU_ASSERT_EQUAL(see(OUT(.hold = CAU_HOLD_WITHOUT_PRIMARY), DOWN), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(OUT(.hold = CAU_HOLD_WITHOUT_PRIMARY), LEADS), CAU_BAN_PROMOTION);
+}
+
+static void a_copy_that_stops_by_itself_is_banned(void)
+{
+    set_up(AGENT("redis"));
+    CU_ASSERT_EQUAL(see(DOWN, LEADS), CAU_BAN_NONE); /* that was before the run */
+    CU_ASSERT_EQUAL(see(LAGS, LEADS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(DOWN, DOWN), CAU_BAN_PROMOTION); /* it was behind */
+    set_up(AGENT("redis"));
+    see(FOLLOWS, LEADS);
+    CU_ASSERT_EQUAL(see(DOWN, DOWN), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(DOWN, UNFENCED), CAU_BAN_PROMOTION); /* promoted after it had stopped */
+    set_up(AGENT("redis"));
+    see(FOLLOWS, LEADS);
+    CU_ASSERT_EQUAL(see(DOWN, UNFENCED), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(DOWN, LEADS), CAU_BAN_PROMOTION);
+    service.configured = 2; /* its instance has moved to a spare node */
+    CU_ASSERT_EQUAL(see_three(COPY(.online = true, .in_service = true), LEADS, FOLLOWS),
+                    CAU_BAN_NONE);
+}
+
+static void some_copies_must_stay_stopped(void)
+{
+    const struct cau_copy stranding = UP(.instance = PRIMARY, .strands_follower = true);
+    drain_replica(AGENT("redis"));
+    CU_ASSERT_EQUAL(see(DRAINED, stranding), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_PROMOTION);
+
+    drain_replica(AGENT("redis", .in_bundle = true));
+    CU_ASSERT_EQUAL(see(DRAINED, stranding), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(DRAINED, LEADS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(LAGS, UNFENCED), CAU_BAN_INSTANCE);
+
+    drain_replica(AGENT("mysql"));
+    CU_ASSERT_EQUAL(see(DRAINED, stranding), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
+
+    drain_replica(AGENT("mariadb"));
+    CU_ASSERT_EQUAL(see(LAGS, UNFENCED), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(LAGS, DOWN), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(STOPPED, DOWN), CAU_BAN_PROMOTION);
+
+    drain_replica(AGENT("galera"));
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(FOLLOWS, DOWN), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_PRIMARY); /* so that no update is blamed */
+    see(FOLLOWS, LEADS);
+    CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_NONE);
+    drain_replica(AGENT("galera", .two_node_mode = true));
+    CU_ASSERT_EQUAL(written, CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(DRAINED, LEADS), CAU_BAN_NONE);
+}
+
+static void a_mysql_copy_needs_a_rebuild_after_a_promotion(void)
+{
+    const struct cau_copy redirected =
+        UP(.instance = REPLICA, .in_sync = CAU_FACT_GOOD, .primary_changed = true);
+    drain_replica(AGENT("mysql"));
+    see(redirected, LEADS);
+    now += 100 * MONITOR_MS;
+    CU_ASSERT_EQUAL(see(redirected, LEADS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_REBUILD);
+    drain_replica(AGENT("mariadb"));
+    CU_ASSERT_EQUAL(see(redirected, LEADS), CAU_BAN_NONE);
+}
+
+static uint8_t ban_after_election(const char *agent, uint32_t own_rank, struct cau_copy other)
+{
+    drain_replica(AGENT(agent));
+    see_three(LAGS, LEADS, other);
+    other.rank = other.instance != 0 ? 5 : 0;
+    see_three(UP(.instance = REPLICA, .rank = own_rank), UNFENCED, other);
+    return see_three(UP(.instance = REPLICA, .rank = own_rank), DOWN, other);
+}
+
+static void an_elected_copy_loses_its_ban(void)
+{
+    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(ban_after_election("mariadb", 6, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(ban_after_election("mariadb", 5, FOLLOWS), CAU_BAN_PROMOTION);
+    /* PAF's scores say nothing about its election. The copy is banned again if it loses. */
+    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 5, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_three(LAGS, DOWN, LEADS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see_three(LAGS, FOLLOWS, LEADS), CAU_BAN_PROMOTION);
+    drain_replica(AGENT("pgsqlms"));
+    see_three(LAGS, LEADS, FOLLOWS);
+    CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_three(LAGS, DOWN, STOPPED), CAU_BAN_NONE); /* PAF has refused the other */
+    CU_ASSERT_EQUAL(see_three(LAGS, DOWN, DOWN), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(ban_after_election("redis", 6, FOLLOWS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, DOWN), CAU_BAN_PROMOTION);
+    /* It has beaten nobody, although the lost primary has returned without a score. */
+    CU_ASSERT_EQUAL(see(UP(.instance = REPLICA, .rank = 6), UP(.instance = REPLICA)),
+                    CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(UP(.instance = REPLICA, .rank = 6), UP(.instance = REPLICA)),
+                    CAU_BAN_PROMOTION);
+}
+
+static void a_promotion_is_noted(void)
+{
+    drain_replica(AGENT("redis"));
+    written = CAU_BAN_WAIVED;
+    CU_ASSERT_EQUAL(see(STOPPED, DOWN), CAU_BAN_WAIVED);
+    CU_ASSERT_EQUAL(see(LEADS, DOWN), CAU_BAN_NONE);
+    CU_ASSERT_TRUE(records[0].promoted_outdated);
+
+    start_coordinator(); /* a person who has waived it after the run knows of the loss */
+    written = CAU_BAN_WAIVED;
+    see(LEADS, DOWN);
+    CU_ASSERT_FALSE(records[0].promoted_outdated);
+
+    start_coordinator();
+    written = CAU_BAN_PROMOTION;
+    see(LEADS, DOWN);
+    CU_ASSERT_TRUE(records[0].promoted_outdated);
+
+    start_coordinator(); /* it was promoted as its drain began */
+    written = CAU_BAN_PROMOTION;
+    CU_ASSERT_EQUAL(see(OUT(.instance = PRIMARY), DOWN), CAU_BAN_NONE);
+    CU_ASSERT_FALSE(records[0].promoted_outdated);
+
+    drain_replica(AGENT("redis"));
+    const struct cau_copies copies = describe(LEADS, DOWN, DOWN);
+    cau_copies_check_promotion(records, &copies);
     CU_ASSERT_TRUE(records[0].promoted_outdated);
 }
 
-static void hold_stays_until_its_loss_is_stored(void)
+static void a_ban_is_written_before_another_is_lifted(void)
 {
-    const struct cau_copy promoted = UP(PRIMARY, .has_hold = true, .unconfirmed = true);
-    drain_replica();
-    omits_loss = true;
-    see(promoted, DOWN);
-    CU_ASSERT(records[0].promoted_outdated && records[0].keeps_hold && !records[0].is_confirmed);
-    omits_loss = false;
-    see(promoted, DOWN);
-    CU_ASSERT(!records[0].keeps_hold && records[0].is_confirmed);
-}
-
-static void replica_is_outdated_from_its_drain(void)
-{
-    start_coordinator();
-    see(UP(REPLICA), UP(PRIMARY));
-    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
-}
-
-static void intended_lack_of_a_primary_is_no_obstacle(void)
-{
-    drain_replica();
-    service.stopped = true;
-    CU_ASSERT_EQUAL(see(DRAINED, UP(0)), CAU_BAN_INSTANCE);
-    CU_ASSERT_FALSE(records[0].awaits_primary);
-
-    start_coordinator();
-    see(UP(REPLICA), UP(REPLICA));
-    CU_ASSERT_EQUAL(cau_copy_note_of(&records[0], &service, REPLICA), CAU_COPY_ALONE);
+    const struct cau_copy_record lift = {.ban_is_due = true};
+    const struct cau_copy_record write = {.ban_is_due = true, .ban = CAU_BAN_PROMOTION};
+    struct cau_node_facts facts = {0};
+    cau_facts_add_copy(&facts, 1, &lift);
+    cau_facts_add_copy(&facts, 2, &write);
+    cau_facts_add_copy(&facts, 3, &lift);
+    CU_ASSERT(facts.ban_due == 2 && facts.ban_wanted == CAU_BAN_PROMOTION &&
+              facts.banned_copy == 2);
 }
 
 static const struct unit_test tests[] = {
-    {"a ban lasts until a primary stays", ban_lasts_until_a_primary_stays},
-    {"an absent copy gets a hold for its ban", absent_copy_gets_a_hold_for_its_ban},
-    {"an old score lifts no ban", old_score_lifts_no_ban},
-    {"a ban outlasts a start that was under way", ban_outlasts_a_start_that_was_under_way},
-    {"exceptions have no ban", exceptions_have_no_ban},
-    {"a drained primary is current while it is watched", drained_primary_is_current_while_watched},
-    {"a successor uses the note", successor_uses_the_note},
-    {"an absent copy is banned if the run is involved",
-     absent_copy_is_banned_if_the_run_is_involved},
-    {"a promotion counts until the copy is measured", promotion_counts_until_measured},
-    {"a hold records whether the copy has caught up", hold_records_whether_the_copy_has_caught_up},
-    {"a primary that has left unseen may have been replaced",
-     primary_that_has_left_unseen_may_have_been_replaced},
-    {"an outdated copy is banned after a loss of quorum",
-     outdated_copy_is_banned_after_a_loss_of_quorum},
-    {"a failed copy gets a hold beside a returned primary",
-     failed_copy_gets_a_hold_beside_a_returned_primary},
-    {"a copy that stops during the run gets a hold", copy_that_stops_during_the_run_gets_a_hold},
-    {"a failed primary may have taken writes", failed_primary_may_have_taken_writes},
-    {"a hold stays until its loss is stored", hold_stays_until_its_loss_is_stored},
-    {"a replica is outdated from its drain", replica_is_outdated_from_its_drain},
-    {"an intended lack of a primary is no obstacle", intended_lack_of_a_primary_is_no_obstacle},
+    {"a drain bans replicas", a_drain_bans_replicas},
+    {"only evidence lifts a ban", only_evidence_lifts_a_ban},
+    {"a score counts after a monitor interval", a_score_counts_after_a_monitor_interval},
+    {"a former primary is banned for its successor", a_former_primary_is_banned_for_its_successor},
+    {"a copy that was held back is banned", a_copy_that_was_held_back_is_banned_once_it_may_start},
+    {"a copy that stops by itself is banned", a_copy_that_stops_by_itself_is_banned},
+    {"some copies must stay stopped", some_copies_must_stay_stopped},
+    {"a mysql copy needs a rebuild", a_mysql_copy_needs_a_rebuild_after_a_promotion},
+    {"an elected copy loses its ban", an_elected_copy_loses_its_ban},
+    {"a promotion is noted", a_promotion_is_noted},
+    {"a ban is written before another is lifted", a_ban_is_written_before_another_is_lifted},
 };
 
 int main(void)

@@ -1,4 +1,4 @@
-/* Facts, capabilities, holds and minimums in core/services [SPEC 9.10, 9.11, 9.12, 9.13, 9.14]. */
+/* Facts, capabilities and minimums in core/services [SPEC 9.10, 9.11, 9.13, 9.14]. */
 #include "core/services/agents.h"
 #include "core/services/services.h"
 #include "tests/lib/unit.h"
@@ -56,37 +56,6 @@ static void test_capabilities(void)
         cau_facts_add_capability(&facts, rows[i].capability, i, rows[i].before, rows[i].now);
         CHECK_ROW(facts.lacks == rows[i].lacks && facts.lacks_service == rows[i].row);
     }
-}
-
-static void test_holds(void)
-{
-    static const struct {
-        const char *name;
-        struct cau_service service;
-        struct cau_service_note note;
-        bool needed;
-    } rows[] = {
-        {"a replica", {DB(1)}, {{2, 1, 2}, GOOD}, true},
-        {"no primary", {DB(0)}, {{2, 1, 2}, GOOD}, false},
-        {"one of two primaries is left", {DB(1)}, {{2, 2, 2}, PRIMARY}, false},
-        {"no instance of its own", {DB(1)}, {{2, 1, 2}, 0}, false},
-        {"not promotable", {CLONE(3), .now.promoted = 1}, {{2, 1, 0}, UP}, false},
-        {"being stopped", {DB(1), .stopped = true}, {{2, 1, 2}, GOOD}, false},
-    };
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        CHECK_ROW(cau_hold_is_needed(&rows[i].service, &rows[i].note, false) == rows[i].needed);
-    }
-    CU_ASSERT_FALSE(cau_hold_may_end(LAGGING, false));
-    CU_ASSERT_TRUE(cau_hold_may_end(GOOD, false));
-    CU_ASSERT_TRUE(cau_hold_may_end(0, false));
-    CU_ASSERT_FALSE(cau_hold_may_end(0, true));
-    CU_ASSERT_TRUE(cau_hold_may_end(PRIMARY | LAGGING, false));
-    CU_ASSERT_TRUE(cau_hold_is_obsolete(GOOD, CAU_FACT_GOOD, true));
-    CU_ASSERT_TRUE(cau_hold_is_obsolete(GOOD, CAU_FACT_UNKNOWN, false));
-    CU_ASSERT_FALSE(cau_hold_is_obsolete(GOOD, CAU_FACT_UNKNOWN, true));
-    CU_ASSERT_FALSE(cau_hold_is_obsolete(LAGGING, CAU_FACT_BAD, false));
-    CU_ASSERT_FALSE(cau_hold_is_obsolete(UP, CAU_FACT_UNKNOWN, false));
-    CU_ASSERT_FALSE(cau_hold_is_obsolete(0, CAU_FACT_GOOD, true));
 }
 
 #define HAS(instance)                                                                              \
@@ -219,7 +188,6 @@ static const struct unit_test tests[] = {
     {"agents", test_agents},
     {"facts", test_facts},
     {"capabilities", test_capabilities},
-    {"holds", test_holds},
     {"budgets", test_budgets},
     {"unknown minimum", test_unknown_minimum},
     {"the minimum comes first", test_minimum_comes_first},

@@ -532,7 +532,7 @@ static void test_members(void)
     }
 }
 
-/* SPEC 9.12: a replica that lagged before its drain has recovered, but keeps the hold. */
+/* SPEC 9.6: a replica that lagged before its drain has recovered, but is still behind. */
 static void test_still_behind(void)
 {
     static const struct {

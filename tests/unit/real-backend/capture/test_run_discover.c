@@ -31,7 +31,8 @@ static void open_sample(struct sample *sample, const char *quorum)
     CU_ASSERT_PTR_NOT_NULL_FATAL(sample->text);
     size = strcspn(sample->text, "\n");
     CU_ASSERT_TRUE_FATAL(wire_read_said(sample->text, size, &said, &sample->pool, &why));
-    CU_ASSERT_EQUAL_FATAL(snapshot_read_look(&sample->answer.snapshot, &said.look, false), 0);
+    CU_ASSERT_EQUAL_FATAL(snapshot_read_look(&sample->answer.snapshot, &said.look, KIND_PACEMAKER),
+                          0);
     sample->answer.totem = (char *)(uintptr_t)totem;
     sample->answer.quorum = (char *)(uintptr_t)quorum;
     sample->answer.nodelist = sample->answer.contact = (char *)(uintptr_t) "";

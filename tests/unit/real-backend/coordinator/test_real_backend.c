@@ -123,7 +123,8 @@ static void test_the_lock(void)
     snprintf(rig.fake->lock, sizeof rig.fake->lock, "something else");
     fake_unlock();
     CU_ASSERT_EQUAL(do_it(on(CAU_ACT_LOCK_READ, CAU_NO_NODE)), CAU_RC_FAILED);
-    said_once("the lock in the cluster is not a valid Caucus lock: \"something else\"\n");
+    said_once("the lock in the cluster is not a valid Caucus lock: \"something else\"; if no run "
+              "is in progress, delete the cluster property caucus-lock\n");
     end();
 }
 
@@ -391,8 +392,11 @@ static void test_an_unheard_installer(void)
     fake_unlock();
     UNTIL(rig.facts[0].busy);
     struct cau_action install = on(CAU_ACT_INSTALL, 0);
-    install.deadline = now() + 1;
-    CU_ASSERT_EQUAL(do_it(install), CAU_RC_UNKNOWN);
+    install.deadline = now() + 10000;
+    uint64_t unheard = submit(install);
+    observe(); /* the request is out before its deadline passes */
+    moved += 10000;
+    CU_ASSERT_EQUAL(result_of(unheard).code, CAU_RC_UNKNOWN);
     uint64_t scan = submit(on(CAU_ACT_SCAN, 0));
     observe();
     CU_ASSERT_EQUAL(rig.fake->served[WIRE_SCAN], 0);

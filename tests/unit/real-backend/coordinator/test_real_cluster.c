@@ -46,7 +46,7 @@ static void test_a_destination(void)
 {
     struct real_cluster cluster;
     char *why = NULL;
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "node3", NULL, false, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "node3", NULL, NULL, &why), 0);
     CU_ASSERT_EQUAL_FATAL(cluster.contact_count, 1);
     CU_ASSERT_STRING_EQUAL(cluster.contacts[0], "node3");
     CU_ASSERT_STRING_EQUAL(real_cluster_destination(&cluster, "node1"), "node1");
@@ -55,12 +55,12 @@ static void test_a_destination(void)
     CU_ASSERT_EQUAL(access(cluster.helper, X_OK), 0);
     real_cluster_done(&cluster);
 
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "admin@node3", NULL, false, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "admin@node3", NULL, NULL, &why), 0);
     CU_ASSERT_STRING_EQUAL(cluster.contacts[0], "node3"); /* the user is the same everywhere */
     is_ssh(&cluster, FIRST " -l admin " LAST);
     real_cluster_done(&cluster);
 
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "admin@node3", "root:/root/key", false, &why),
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "admin@node3", "root:/root/key", NULL, &why),
                           0);
     is_ssh(&cluster, FIRST " -l root -i /root/key -o IdentitiesOnly=yes -l admin " LAST);
     real_cluster_done(&cluster);
@@ -83,7 +83,7 @@ static void test_ports(void)
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
         struct real_cluster cluster;
         char *why = NULL, *wanted = xasprintf(FIRST "%s" LAST, all[i].words);
-        CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, all[i].spelled, NULL, false, &why), 0);
+        CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, all[i].spelled, NULL, NULL, &why), 0);
         CU_ASSERT_STRING_EQUAL(cluster.contacts[0], all[i].host);
         is_ssh(&cluster, wanted);
         free(wanted);
@@ -107,7 +107,7 @@ static void test_nothing_is_forwarded(void)
     const char *path = write_file("c.json", "{\"caucus_cluster\":1,\"contacts\":[\"n1\"],\"ssh\":"
                                             "[\"-F\",\"cfg\",\"-A\",\"-X\",\"-Y\",\"-K\",\"-o\","
                                             "\"ClearAllForwardings=no\"]}");
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, path, NULL, false, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, path, NULL, NULL, &why), 0);
     CU_ASSERT_EQUAL_FATAL(pipe(ends), 0);
     pid_t child = fork();
     if (child == 0) {
@@ -143,10 +143,10 @@ static void test_a_word_is_a_host(void)
     write_file("node3", "{\"caucus_cluster\":1,\"contacts\":[\"elsewhere\"]}");
     CU_ASSERT_PTR_NOT_NULL_FATAL(getcwd(here, sizeof here));
     CU_ASSERT_EQUAL_FATAL(chdir(dir), 0);
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "node3", NULL, false, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "node3", NULL, NULL, &why), 0);
     CU_ASSERT_STRING_EQUAL(cluster.contacts[0], "node3");
     real_cluster_done(&cluster);
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "./node3", NULL, false, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "./node3", NULL, NULL, &why), 0);
     CU_ASSERT_STRING_EQUAL(cluster.contacts[0], "elsewhere");
     real_cluster_done(&cluster);
     CU_ASSERT_EQUAL(chdir(here), 0);
@@ -158,11 +158,11 @@ static void test_this_machine(void)
     struct utsname here;
     char *why = NULL;
     uname(&here);
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "local", NULL, true, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "local", NULL, "local", &why), 0);
     CU_ASSERT_STRING_EQUAL(cluster.contacts[0], "");
     CU_ASSERT_STRING_EQUAL(real_cluster_destination(&cluster, here.nodename), "");
     CU_ASSERT_STRING_EQUAL(real_cluster_destination(&cluster, "another"), "another");
-    CU_ASSERT(cluster.clusterless);
+    CU_ASSERT_EQUAL(cluster.kind, KIND_MACHINE);
     real_cluster_done(&cluster);
 }
 
@@ -176,7 +176,7 @@ static void test_a_file(void)
                   "\"ssh\":[\"-F\",\"cfg\",\"-o\",\"UserKnownHostsFile=known\",\"-4\","
                   "\"-i\",\"/abs/key\",\"-o\",\"ControlPath=none\"],"
                   "\"nodes\":{\"n1\":\"root@10.0.0.1\"}}");
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, path, NULL, false, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, path, NULL, NULL, &why), 0);
     CU_ASSERT_STRING_EQUAL(cluster.spelled, path);
     CU_ASSERT_STRING_EQUAL(cluster.expected_name, "prod");
     CU_ASSERT_EQUAL_FATAL(cluster.contact_count, 2);
@@ -198,12 +198,11 @@ static void test_the_testbed(void)
     char *why = NULL;
     write_file("cluster.json", "{\"caucus_cluster\":1,\"contacts\":[\"node1\"]}");
     setenv("CAUCUS_TESTBED", dir, 1);
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "testbed", NULL, false, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "testbed", NULL, NULL, &why), 0);
     CU_ASSERT_STRING_EQUAL(cluster.contacts[0], "node1");
     real_cluster_done(&cluster);
     setenv("CAUCUS_TESTBED", "/nonexistent", 1);
-    CU_ASSERT_EQUAL(real_cluster_init(&cluster, "testbed", NULL, false, &why),
-                    CAU_EXIT_UNREACHABLE);
+    CU_ASSERT_EQUAL(real_cluster_init(&cluster, "testbed", NULL, NULL, &why), CAU_EXIT_UNREACHABLE);
     CU_ASSERT_NSTRING_EQUAL(why, "no testbed is running here (/nonexistent/cluster.json: ", 55);
     free(why);
 
@@ -214,18 +213,19 @@ static void test_the_testbed(void)
     CU_ASSERT_EQUAL(symlink(dir, link), 0);
     unsetenv("CAUCUS_TESTBED");
     setenv("XDG_CACHE_HOME", dir, 1);
-    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "testbed", NULL, false, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, "testbed", NULL, NULL, &why), 0);
     real_cluster_done(&cluster);
     unlink(link);
     rmdir(cache);
 }
 
-static void refused(const char *spelled, const char *credential, bool clusterless, int code,
+static void refused(const char *spelled, const char *credential, bool alone, int code,
                     const char *sentence)
 {
     struct real_cluster cluster;
     char *why = NULL;
-    CU_ASSERT_EQUAL(real_cluster_init(&cluster, spelled, credential, clusterless, &why), code);
+    CU_ASSERT_EQUAL(real_cluster_init(&cluster, spelled, credential, alone ? "local" : NULL, &why),
+                    code);
     CU_ASSERT_PTR_NOT_NULL_FATAL(why);
     if (strstr(why, sentence) == NULL) {
         printf("\n    \"%s\" is not about \"%s\"", why, sentence);

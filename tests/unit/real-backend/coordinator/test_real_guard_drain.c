@@ -1,4 +1,6 @@
 /* The service guard's verdict before a drain, and the note that it leaves [SPEC 9]. */
+#include "core/services/agents.h"
+#include "real-backend/coordinator/services/copies.h"
 #include "tests/unit/real-backend/coordinator/guard_rig.h"
 
 static void test_last_instances(void)
@@ -112,7 +114,34 @@ static void test_service_in_a_failover_is_not_down(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(note, " -off"));
 }
 
+static struct cau_copy first_copy(void)
+{
+    CAU_OWNED struct cau_copy *copies = guard_copies(&guard, 0);
+    return copies[0];
+}
+
+/* [SPEC 9.24] */
+static void test_copy_that_is_held_back(void)
+{
+    struct cluster cluster = {
+        .now = DB(PRIMARY("n2") STOPPED("db", "")),
+        .config = "<constraints><rsc_location id='l' rsc='db-clone' node='n1' score='-INFINITY'/>"
+                  "</constraints>"};
+    load(cluster);
+    guard.rows[0].protection = CAU_PROTECT_BAN; /* the rig configures no agent */
+    CAU_OWNED char *note = guard_note_print(&guard, &snapshot.nodes[0], NULL);
+    cluster.notes[0] = strchr(note, '@');
+    cluster.out[0] = true;
+    load(cluster);
+    CU_ASSERT(first_copy().hold == CAU_HOLD_BESIDE_PRIMARY && first_copy().is_excluded);
+    cluster.config = NULL;
+    load(cluster);
+    CU_ASSERT(first_copy().hold == CAU_HOLD_BESIDE_PRIMARY && !first_copy().is_excluded);
+    CU_ASSERT_EQUAL(guard.notes[0].deleted, 0);
+}
+
 static const struct unit_test tests[] = {
+    {"a copy that is held back", test_copy_that_is_held_back},
     {"last instances", test_last_instances},
     {"promotions", test_promotions},
     {"replication", test_replication},

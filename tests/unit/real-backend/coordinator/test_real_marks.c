@@ -140,7 +140,17 @@ static void test_older_snapshot(void)
     CU_ASSERT_EQUAL(marks.count, 0);
 }
 
+static void test_clock_ahead(void)
+{
+    struct service_failure failure = {.last = 5000};
+    const struct service service = {.failures = &failure, .failure_count = 1};
+    CU_ASSERT_EQUAL(marks_blame_time(&service, 2000), 5000);
+    CU_ASSERT_EQUAL(marks_blame_time(&service, 6000), 6000);
+    CU_ASSERT_EQUAL(marks_blame_time(NULL, 2000), 2000);
+}
+
 static const struct unit_test tests[] = {
+    {"a blame is never older than the failures on record", test_clock_ahead},
     {"which offers are suspect or undone", test_offers},
     {"installations and reports change the state", test_states},
     {"too many suspects hold back everything", test_limit},

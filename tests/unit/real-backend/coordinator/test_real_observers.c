@@ -108,7 +108,7 @@ static void test_observers_are_known_beforehand(void)
     static const char *const sites[] = {"east", "east", "west", "west"};
     begin(4);
     real_view_free(rig.view);
-    rig.view = real_view_new(&rig.names, sites, false);
+    rig.view = real_view_new(&rig.names, sites, KIND_PACEMAKER);
     CU_ASSERT_PTR_NOT_NULL_FATAL(rig.view);
     real_view_up(rig.view, 1);
     choose();

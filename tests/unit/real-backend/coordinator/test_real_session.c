@@ -42,6 +42,7 @@ static int answer(void)
         char *why = NULL;
         if (!wire_read_request(line, (size_t)size - 1, &request, &pool, &why)) {
             fprintf(stderr, "%s\n", why);
+            free(line);
             return 3;
         }
         if (strcmp(wire_text(request.name), "die") == 0) {

@@ -538,7 +538,7 @@ static void test_without_pacemaker(void)
 {
     struct wire_look look = {.node.name = "alone", .has_cluster = true};
     struct snapshot snapshot;
-    CU_ASSERT_EQUAL_FATAL(snapshot_read_look(&snapshot, &look, true),
+    CU_ASSERT_EQUAL_FATAL(snapshot_read_look(&snapshot, &look, KIND_MACHINE),
                           0); /* nothing is stored yet */
     CU_ASSERT_EQUAL_FATAL(snapshot.node_count, 1);
     CU_ASSERT_STRING_EQUAL(snapshot.nodes[0].name, "alone");
@@ -549,10 +549,10 @@ static void test_without_pacemaker(void)
     CU_ASSERT_EQUAL(snapshot.nodes[0].facts.standby, CAU_STANDBY_NO);
     snapshot_done(&snapshot);
     look.cluster.store = "not json";
-    CU_ASSERT_EQUAL(snapshot_read_look(&snapshot, &look, true), -EAGAIN);
+    CU_ASSERT_EQUAL(snapshot_read_look(&snapshot, &look, KIND_MACHINE), -EAGAIN);
     snapshot_done(&snapshot);
     look.has_cluster = false;
-    CU_ASSERT_EQUAL(snapshot_read_look(&snapshot, &look, true), -EAGAIN);
+    CU_ASSERT_EQUAL(snapshot_read_look(&snapshot, &look, KIND_MACHINE), -EAGAIN);
     snapshot_done(&snapshot);
 }
 

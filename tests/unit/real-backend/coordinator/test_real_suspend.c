@@ -239,22 +239,6 @@ static void test_a_mark_that_is_taken_away(void)
     end();
 }
 
-/* SPEC 9.12: a recalled suspend may have written a note, from which the holds are chosen. */
-static void test_a_hold_waits_for_a_snapshot(void)
-{
-    begin_locked(2);
-    moved += 2;
-    uint64_t id = submit(on(CAU_ACT_SUSPEND, 0));
-    rig.seam->ops->submit(rig.seam, &(struct cau_action){.kind = CAU_ACT_CANCEL, .target = id});
-    struct cau_event canceled;
-    CU_ASSERT_FATAL(op_take(rig.backend, &canceled));
-    id = submit((struct cau_action){.kind = CAU_ACT_RESUME, .hold = CAU_HOLD_SET});
-    CU_ASSERT_EQUAL(rig.backend->ops->step, OP_QUEUED);
-    observe();
-    CU_ASSERT_EQUAL(result_of(id).code, CAU_RC_OK);
-    end();
-}
-
 static void test_restart(void)
 {
     begin_locked(3);
@@ -443,7 +427,6 @@ static const struct unit_test tests[] = {
     {"without draining", test_without_draining},
     {"suspends refused", test_suspends_refused},
     {"a mark that is taken away", test_a_mark_that_is_taken_away},
-    {"a hold waits for a snapshot", test_a_hold_waits_for_a_snapshot},
     {"restart", test_restart},
     {"kinds of restart", test_kinds_of_restart},
     {"the report", test_the_report},

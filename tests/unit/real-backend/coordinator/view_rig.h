@@ -34,7 +34,7 @@ static inline void begin(uint32_t count)
         rig.name_list[i] = node->name;
     }
     rig.names = (struct cau_names){.cluster = "fake", .nodes = rig.name_list, .node_count = count};
-    rig.view = real_view_new(&rig.names, rig.sites, false);
+    rig.view = real_view_new(&rig.names, rig.sites, KIND_PACEMAKER);
     CU_ASSERT_PTR_NOT_NULL_FATAL(rig.view);
 }
 

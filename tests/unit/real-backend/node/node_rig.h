@@ -64,7 +64,7 @@ static inline void talk_begin(struct talk *talk, bool clusterless)
         dup2(down[0], 0);
         dup2(up[1], 1);
         close_range(3, ~0u, 0); /* or it would keep another session's pipes open */
-        node_session(clusterless);
+        node_session(clusterless ? KIND_MACHINE : KIND_PACEMAKER);
         _exit(0);
     }
     close(down[0]);

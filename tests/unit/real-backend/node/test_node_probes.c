@@ -113,7 +113,24 @@ static void test_restart(void)
                                      "echo 'modem 0 root 8 mm shutdown reset delay'\n"
                                      "echo 'player 0 root 9 mp sleep music block'");
     expect("restart", "", "backup inhibits restarts => systemd-inhibit --list\n");
+    write_program("systemd-inhibit", "echo 'WHO UID USER PID COMM WHAT WHY MODE'\n"
+                                     "echo 'DB backup 0 root 7 my tool shutdown busy block-weak'\n"
+                                     "echo 'player 0 root 9 mp sleep no shutdown block'\n"
+                                     "echo; echo '2 inhibitors listed.'");
+    expect("restart", "", "DB backup inhibits restarts => systemd-inhibit --list\n");
+    write_program(
+        "systemd-inhibit", /* as before version 240 */
+        "printf '  Who: %s (UID 0/root, PID 7/sh)\\n What: %s\\n  Why: a block\\n Mode: %s\\n\\n' "
+        "modem shutdown delay 'DB backup' shutdown:sleep block player sleep block");
+    expect("restart", "", "DB backup inhibits restarts => systemd-inhibit --list\n");
     write_program("systemd-inhibit", "");
+    write_file("run/systemd/shutdown/scheduled",
+               "USEC=1893463200000000\nWARN_WALL=1\nMODE=reboot\n");
+    expect("restart", "",
+           "has scheduled a reboot for 2030-01-01 02:00 UTC, which may come while another node is "
+           "out => shutdown -c\n");
+    write_file("run/systemd/shutdown/scheduled", "");
+    expect("restart", "", "");
     write_file("etc/systemd/system/other.target", "");
     link_file("etc/systemd/system/reboot.target", "/dev/null");
     expect("restart", "",

@@ -99,6 +99,26 @@ static void test_unfinished_packages(void)
     put("packages", "", 0600);
 }
 
+/* Before version 257, systemd itself would let root restart the node. */
+static void test_inhibited(void)
+{
+    CAU_OWNED char *boot = boot_id();
+    struct talk talk;
+    cluster(HELD_2, "0", true);
+    put("systemctl", "", 0600);
+    put("bin/systemd-inhibit", "#!/bin/sh\necho backup 0 root 77 sh shutdown nightly block\n",
+        0700);
+    talk_begin(&talk, false);
+    CU_ASSERT_EQUAL(
+        ask(&talk, (struct wire_request){.verb = WIRE_RESTART, .key = KEY_2, .boot = boot}),
+        CAU_RC_FAILED);
+    CU_ASSERT_STRING_EQUAL(talk.said.text, "not restarted: inhibited by backup");
+    talk_end(&talk);
+    CAU_OWNED char *called = get("systemctl");
+    CU_ASSERT_STRING_EQUAL(called, "");
+    put("bin/systemd-inhibit", "#!/bin/sh\n", 0700);
+}
+
 /* systemd says yes, and the machine stays up: what holds it up is told, and the node is free again
  * once nobody waits for the restart any more. */
 static void test_never_begins(void)
@@ -113,8 +133,11 @@ static void test_never_begins(void)
     };
     char *boot = boot_id();
     cluster(HELD_2, "0", true);
-    put("bin/systemctl", "#!/bin/sh\n[ $1 != list-jobs ] || cat $CAUCUS_NODE_ROOT/jobs\n", 0700);
-    put("bin/systemd-inhibit", "#!/bin/sh\ncat $CAUCUS_NODE_ROOT/locks\n", 0700);
+    put("bin/systemctl",
+        "#!/bin/sh\ncd $CAUCUS_NODE_ROOT\ncase $1 in list-jobs) cat jobs ;; reboot) cp locks held "
+        ";; esac\n",
+        0700);
+    put("bin/systemd-inhibit", "#!/bin/sh\ncat $CAUCUS_NODE_ROOT/held\n", 0700);
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         struct talk talk;
         put("jobs", rows[i].jobs, 0600);
@@ -132,6 +155,7 @@ static void test_never_begins(void)
         }
         talk_end(&talk);
     }
+    put("held", "", 0600);
     make_tools();
     free(boot);
 }
@@ -184,6 +208,7 @@ static const struct unit_test tests[] = {
     {"restart", test_restart},
     {"kinds of restart", test_kinds_of_restart},
     {"unfinished packages", test_unfinished_packages},
+    {"an inhibitor", test_inhibited},
     {"a restart that never begins", test_never_begins},
     {"the shutdown kills the command", test_killed_command},
 };

@@ -6,6 +6,7 @@
 #include "tests/unit/real-backend/node/node_rig.h"
 
 #include <poll.h>
+#include <sys/wait.h>
 
 /* systemctl as systemd has it: a file for each unit with a line for each question. */
 static void begin(void)
@@ -16,8 +17,11 @@ static void begin(void)
         "is-enabled) sed -n 1p unit.$2 ;;\nis-active) sed -n 2p unit.$2 | grep -x active ;;\n"
         "show) case $2 in *WantedBy) sed -n 3p unit.$4 ;;\n"
         "*RequiredBy*) cat dependents ;; *) cat triggers.$4 ;; esac ;;\n"
+        "is-system-running) sed -i -e '1w /dev/stdout' -e '$!{1d}' states ;; list-units) cat "
+        "failed ;;\n"
         "start) [ ! -e broken ] || { echo 'Job for x failed.' >&2; exit 1; } ;;\nesac\n",
         0700);
+    put("states", "running\n", 0600); /* each line is one answer, and the last one stays */
 }
 
 static void unit(const char *name, const char *enabled, const char *active, const char *wanted_by)
@@ -128,7 +132,36 @@ static void test_dependents_after_restart(void)
     unit("idle.service", "disabled", "inactive", "");
     service_expect("boot-f", 60000);
     CAU_OWNED char *recorded = node_read(NODE_STATE "/start-again");
-    CU_ASSERT_TRUE(ends_with(recorded, "\ncorosync dlm pacemaker static.service\n"));
+    CU_ASSERT_TRUE(ends_with(recorded, "\ncorosync dlm pacemaker static.service\n"
+                                       "corosync dlm pacemaker static.service enabled.service\n"));
+}
+
+/* Boots with enabled units, of which `failed` have failed. Returns the calls of systemctl. */
+static char *boot_with_failed(const char *failed)
+{
+    put("failed", failed, 0600);
+    put("states", "starting\ndegraded\n", 0600);
+    service_expect("boot-g", 600000);
+    put("asked", "", 0600);
+    service_start_again("boot-h");
+    while (wait(NULL) > 0) {
+    }
+    return get("asked");
+}
+
+static void test_failure_at_boot(void)
+{
+    while (wait(NULL) > 0) { /* the starters of earlier tests */
+    }
+    put("dependents", "RequiredBy=enabled.service\n", 0600);
+    unit("corosync", "enabled", "active", "multi-user.target");
+    unit("pacemaker", "enabled", "active", "multi-user.target");
+    unit("dlm", "", "", "");
+    CAU_OWNED char *other = boot_with_failed("mail.service loaded failed failed\n");
+    CU_ASSERT_PTR_NULL(strstr(other, "start"));
+    CAU_OWNED char *stack = boot_with_failed("corosync.service loaded failed failed\n");
+    CU_ASSERT_TRUE(starts_with(stack, "is-system-running\nis-system-running\nlist-units"));
+    CU_ASSERT_TRUE(ends_with(stack, "--full\nstart corosync pacemaker enabled.service\n"));
 }
 
 static void test_unreachable_systemd(void)
@@ -147,6 +180,7 @@ static const struct unit_test tests[] = {
     {"started again", started_again},
     {"told by a look", told_by_a_look},
     {"dependents after a restart", test_dependents_after_restart},
+    {"a daemon that fails at boot", test_failure_at_boot},
     {"an error of systemctl is no empty list", test_unreachable_systemd},
 };
 

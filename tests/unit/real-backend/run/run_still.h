@@ -39,9 +39,10 @@ struct world {
     bool told[NODES]; /* the result of its installation was heard */
     unsigned installs[NODES], restarts[NODES], suspends[NODES];
     char node_state[NODES][64];
-    bool stuck[NODES];  /* its role has no other place */
-    bool gone[NODES];   /* not in the membership */
-    bool clings[NODES]; /* its drains are refused */
+    bool stuck[NODES];   /* its role has no other place */
+    bool gone[NODES];    /* not in the membership */
+    bool outside[NODES]; /* it is gone, but answers */
+    bool clings[NODES];  /* its drains are refused */
     char packages[NODES][8];
     char storage[64], not_at_boot[64]; /* as each node tells it */
     struct cau_lock lock;
@@ -79,9 +80,9 @@ struct real_backend {
 static const char *const names[NODES] = {"n1", "n2", "n3"};
 
 int real_cluster_init(struct real_cluster *ret, const char *spelled, const char *credential,
-                      bool clusterless, char **reterr_why)
+                      const char *backend, char **reterr_why)
 {
-    *ret = (struct real_cluster){.spelled = strdup(spelled), .clusterless = clusterless};
+    *ret = (struct real_cluster){.spelled = strdup(spelled), .kind = kind_of_backend(backend)};
     (void)credential;
     if (strcmp(spelled, "nowhere") == 0) {
         cau_replace(&ret->spelled, NULL);
@@ -268,6 +269,9 @@ void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked,
             }
             continue;
         }
+        if (world->gone[node] && !world->outside[node]) {
+            continue;
+        }
         char *simulated = xasprintf(
             "<pacemaker-result><revised_cluster_status><resources><resource id=\"r%u\" "
             "role=\"Started\" active=\"%s\">%s</resource></resources></revised_cluster_status>"
@@ -415,6 +419,7 @@ static void act(struct real_backend *backend, const struct cau_action *action,
         world->standby[action->node] &= !holds(action);
         break;
     case CAU_ACT_RAISE_LEVEL:
+    case CAU_ACT_BAN:
         break;
     case CAU_ACT_SAVE_REPORT:
         for (uint32_t i = 0;

@@ -198,6 +198,11 @@ static void test_gone(void)
     write_holder(&holder);
     CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
     CU_ASSERT_TRUE(printed("went down during its update, 2m5s ago, waiting another 12m5"));
+    world->outside[1] = true;
+    CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
+    CU_ASSERT_TRUE(printed("up, but not in the cluster for 2m"));
+    CU_ASSERT_FALSE(printed("console"));
+    world->outside[1] = false;
     CU_ASSERT_STRING_EQUAL(run_ago(7985000, (char[RUN_AGO]){0}), "2h13m"); /* as in reports */
     CU_ASSERT_EQUAL(COMMAND("status", "c1", "--format", "json"), 0);
     CU_ASSERT_TRUE(printed("\"Node\":\"n2\",\"State\":\"Installing\""));

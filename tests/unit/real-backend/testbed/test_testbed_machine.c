@@ -37,6 +37,24 @@ static void quick_scenarios(void)
     }
 }
 
+/* The hosts that run only etcd come last, and a Patroni cluster has no roles of Pacemaker. */
+static void patroni_scenarios(void)
+{
+    for (unsigned hosts = 0; hosts + 2 <= TB_NODES_MAX; hosts++) {
+        char *why = NULL, *text = tb_patroni_scenario(2, hosts, 2);
+        struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
+        CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+        CU_ASSERT_EQUAL_FATAL(scenario->node_count, 2 + hosts);
+        for (uint32_t i = 0; i < scenario->node_count; i++) {
+            CU_ASSERT_EQUAL(strncmp(scenario->nodes[i].name, i < 2 ? "node" : "etcd", 4), 0);
+        }
+        CU_ASSERT_EQUAL(scenario->role_count, 0);
+        CU_ASSERT_PTR_NULL(tb_check(scenario));
+        scenario_free(scenario);
+        free(text);
+    }
+}
+
 /* A directory is a living testbed as long as somebody holds its lock, and never else. */
 static void life_is_a_lock(void)
 {
@@ -105,6 +123,7 @@ int main(void)
 {
     static const struct unit_test tests[] = {
         {"a scenario for every number of nodes and sites", quick_scenarios},
+        {"scenarios for Patroni", patroni_scenarios},
         {"a testbed lives while its lock is held", life_is_a_lock},
         {"programs of this machine", programs},
         {"what a node has instead of hardware", embedded_texts},

@@ -63,6 +63,8 @@ static const struct {
     {"failed_start", "fail w start web never", NULL},
     {"failed_promotion", "fail w promote web never", NULL},
     {"failed_demotion", "fail w demote web never", NULL},
+    {"replication_lag", NULL, NULL},
+    {"inhibitor", NULL, NULL},
 };
 
 static void same_text(const char *is, const char *expected)

@@ -27,7 +27,9 @@ static void test_settings(void)
     CU_ASSERT_EQUAL(d.settings.of[6], 90000);
     for (uint32_t i = 0; i < rival_count; i++) {
         CU_ASSERT_TRUE(rival_is_known(rival_list[i]->name));
-        CU_ASSERT_EQUAL(rival_decider_read(&d, rival_list[i]->name, &why), 0);
+        const char *word =
+            rival_list[i] == &rival_program ? "program:command=x" : rival_list[i]->name;
+        CU_ASSERT_EQUAL(rival_decider_read(&d, word, &why), 0);
         CU_ASSERT_TRUE(rival_list[i]->setting_count <= RIVAL_SETTINGS_MAX);
     }
 }
@@ -35,8 +37,8 @@ static void test_settings(void)
 static void test_wrong_settings(void)
 {
     static const char *const rows[][2] = {
-        {"brain", "must be core, cau, kured, ansible, mco or by-hand, is \"brain\""},
-        {"", "must be core, cau, kured, ansible, mco or by-hand, is \"\""},
+        {"brain", "must be core, cau, kured, ansible, mco, by-hand or program, is \"brain\""},
+        {"", "must be core, cau, kured, ansible, mco, by-hand or program, is \"\""},
         {"core:serial=1",
          "settings: apply only to other tools; Caucus itself is configured with options"},
         {"cau:serial=1", "settings.serial: cau has no such setting"},
@@ -353,6 +355,9 @@ static void test_by_hand_looks(void)
 static void test_all(void)
 {
     for (uint32_t i = 0; i < rival_count; i++) {
+        if (rival_list[i] == &rival_program) {
+            continue; /* see cli.own_policy */
+        }
         const char *name = rival_list[i]->name;
         struct night n = night_play(name, "\"nodes\":5"); /* nothing to do */
         CU_ASSERT_EQUAL(n.end.status, CAU_STATUS_SUCCEEDED);

@@ -259,7 +259,8 @@ static void test_wrong_designs(void)
          "\"whole\": true}}]",
          "factors[0].range.whole: there is no whole number in the range"},
         {"\"policies\": [{\"name\": \"p\", \"decider\": \"brain\"}]",
-         "policies[0].decider: must be core, cau, kured, ansible, mco or by-hand, is \"brain\""},
+         "policies[0].decider: must be core, cau, kured, ansible, mco, by-hand or program, is "
+         "\"brain\""},
         {"\"policies\": [{\"name\": \"p\"}, {\"name\": \"q\", \"decider\": \"mco\", "
          "\"settings\": {\"maxUnavailable\": \"0%\"}}]",
          "policies[1].settings.maxUnavailable: must be a whole number, 1..65535, or a share like "

@@ -67,20 +67,17 @@ static const struct choice_row *choose(struct choice *choice, struct table *tabl
     return choice->rows[choice_make(choice)];
 }
 
-static bool is_dominated(const struct choice *choice, const struct choice_row *row,
-                         const struct choice_row *by)
+static bool has_clear_gain(const struct choice *choice, const struct choice_row *row,
+                           const struct choice_row *over)
 {
-    bool worse = false, better = false;
+    bool gain = false;
     for (size_t k = 0; k < COUNT(varied); k++) {
-        double own = measure_round(varied[k], row->figures[varied[k]], choice->errors[varied[k]]);
-        double other = measure_round(varied[k], by->figures[varied[k]], choice->errors[varied[k]]);
-        worse |= own > other;
-        better |= own < other;
+        gain |= choice->shown[varied[k]] && choice_difference(over, row, varied[k], 0.99).low > 0;
     }
-    return worse && !better;
+    return gain;
 }
 
-static void test_order_and_dominance(void)
+static void test_order_and_gain(void)
 {
     struct table *table = xcalloc(1, sizeof *table);
     uint32_t ties = 0, narrow = 0;
@@ -92,7 +89,8 @@ static void test_order_and_dominance(void)
         size_t remaining = choice_remaining(&choice);
         ties += remaining > 1;
         for (uint32_t i = 0; i < ROWS; i++) {
-            CU_ASSERT_FALSE(is_dominated(&choice, chosen, rows[i]));
+            CU_ASSERT_TRUE(!rows[i]->preferred || rows[i] == chosen ||
+                           has_clear_gain(&choice, chosen, rows[i]));
             narrow += !choice_remains(rows[i]) && rows[i]->narrowly;
         }
         for (uint32_t step = 1; step < ROWS; step++) {
@@ -168,12 +166,89 @@ static size_t choose_after_one_run(enum measure measure, float more, struct cau_
     return chosen;
 }
 
-static void test_tied_row_that_is_better_wins(void)
+static void test_noise_keeps_current_policy(void)
 {
     CAU_TEXT(gains);
-    CU_ASSERT_EQUAL(choose_after_one_run(MEASURE_UNPATCHED, RUNS * 0.05f, &gains), 1);
-    CU_ASSERT_EQUAL(choose_after_one_run(MEASURE_QUORUM_LOST, 1, &gains), 1);
-    CU_ASSERT_PTR_NOT_NULL(strstr(gains.data, "possibly by chance, quorum is lost less often"));
+    CU_ASSERT_EQUAL(choose_after_one_run(MEASURE_UNPATCHED, RUNS * 0.05f, &gains), 0);
+    CU_ASSERT_EQUAL(choose_after_one_run(MEASURE_QUORUM_LOST, 1, &gains), 0);
+    CU_ASSERT_EQUAL(gains.size, 0);
+}
+
+static void test_small_gain_keeps_current_policy(void)
+{
+    struct choice_row current = {.preferred = true}, other = {0}, *rows[] = {&current, &other};
+    struct choice choice = {.rows = rows, .count = 2};
+    current.figures[MEASURE_DOWNTIME] = current.means[MEASURE_DOWNTIME] = 100000;
+    other.figures[MEASURE_DOWNTIME] = other.means[MEASURE_DOWNTIME] = 97000;
+    choice_show_columns(&choice, &current);
+    CU_ASSERT_EQUAL(choice_make(&choice), 0);
+    other.figures[MEASURE_DOWNTIME] = other.means[MEASURE_DOWNTIME] = 80000;
+    CU_ASSERT_EQUAL(choice_make(&choice), 1);
+}
+
+/* The second row has a little less downtime in every run. With some seeds, a few of its runs also
+ * leave a node unpatched, which may be chance. */
+static void test_noise_does_not_undo_small_gain(void)
+{
+    static const char *const names[] = {"east,west", "west,east"};
+    for (uint32_t unlucky = 0; unlucky <= 5; unlucky++) {
+        float unpatched[2][RUNS] = {0}, downtime[2][RUNS];
+        struct choice_row table[2], *rows[] = {&table[0], &table[1]};
+        struct choice choice = {.rows = rows, .count = 2, .option_count = 1};
+        for (uint32_t i = 0; i < 2; i++) {
+            for (uint32_t run = 0; run < RUNS; run++) {
+                unpatched[i][run] = i == 1 && run < unlucky;
+                downtime[i][run] = i == 0 ? 100000 : 95000;
+            }
+            table[i] = (struct choice_row){
+                .settings = &names[i],
+                .runs = RUNS,
+                .values = {[MEASURE_UNPATCHED] = unpatched[i], [MEASURE_DOWNTIME] = downtime[i]}};
+            choice_average(&table[i]);
+            choice_show_columns(&choice, &table[i]);
+        }
+        CU_ASSERT_EQUAL(choice_make(&choice), 1);
+    }
+}
+
+struct verdicts {
+    struct choice_row rows[3];
+    const char *by_row; /* p: passes, r: is rejected, u: cannot be checked */
+};
+
+static bool check_row(void *ctx, size_t row)
+{
+    struct verdicts *verdicts = ctx;
+    verdicts->rows[row].loss = verdicts->by_row[row] == 'r' ? "a loss" : NULL;
+    return verdicts->by_row[row] != 'u';
+}
+
+/* The later a row, the fewer nodes it leaves unpatched. With 'c' or 'x', the first row is the
+ * current policy; with 'x', it fails a requirement. */
+static size_t choose_checked(const char *by_row)
+{
+    struct verdicts verdicts = {.by_row = by_row};
+    struct choice_row *rows[3];
+    struct choice choice = {.rows = rows, .count = 3};
+    for (size_t i = 0; i < 3; i++) {
+        rows[i] = &verdicts.rows[i];
+        rows[i]->figures[MEASURE_UNPATCHED] = rows[i]->means[MEASURE_UNPATCHED] = 3 - (double)i;
+        rows[i]->preferred = by_row[i] == 'c' || by_row[i] == 'x';
+        rows[i]->excluded = by_row[i] == 'x';
+        choice_show_columns(&choice, rows[i]);
+    }
+    return choice_make_checked(&choice, check_row, &verdicts);
+}
+
+static void test_rejected_rows(void)
+{
+    CU_ASSERT_EQUAL(choose_checked("cpp"), 2);
+    CU_ASSERT_EQUAL(choose_checked("cpr"), 1);
+    CU_ASSERT_EQUAL(choose_checked("crr"), 0);
+    CU_ASSERT_EQUAL(choose_checked("xrr"), 0);
+    CU_ASSERT_EQUAL(choose_checked("cur"), 0);
+    CU_ASSERT_EQUAL(choose_checked("cru"), 2);
+    CU_ASSERT_EQUAL(choose_checked("prr"), 0);
 }
 
 /* Two cases with different rates of bad updates, whose rows list their runs in different orders. */
@@ -292,10 +367,13 @@ static void test_digits(void)
 int main(void)
 {
     static const struct unit_test tests[] = {
-        {"order and dominance", test_order_and_dominance},
+        {"the order has no effect, and a change needs a gain", test_order_and_gain},
         {"more runs do not favor trifles", test_more_runs_do_not_favor_trifles},
         {"few outages outweigh speed", test_few_outages_outweigh_speed},
-        {"a tied row that is better wins", test_tied_row_that_is_better_wins},
+        {"noise keeps the current policy", test_noise_keeps_current_policy},
+        {"a small gain keeps the current policy", test_small_gain_keeps_current_policy},
+        {"noise does not undo a small gain", test_noise_does_not_undo_small_gain},
+        {"a rejected row is never chosen", test_rejected_rows},
         {"pairs by stratum", test_pairs_by_stratum},
         {"coverage", test_coverage},
         {"no hit costs no more runs", test_no_hit_costs_no_more_runs},

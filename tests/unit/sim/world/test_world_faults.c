@@ -52,6 +52,8 @@ static const struct {
     [FAULT_FAILED_START] = {SOON WEB, "start_fault"},
     [FAULT_FAILED_PROMOTION] = {SOON DB, "promotion_failed"},
     [FAULT_FAILED_DEMOTION] = {SOON DB, "demotion_failed"},
+    [FAULT_REPLICATION_LAG] = {SOON DB, "replication_stalled"},
+    [FAULT_INHIBITOR] = {ON2, "inhibited"},
 };
 
 static struct scenario *with_fault(const char *kind, const char *members)
@@ -119,6 +121,8 @@ static void test_power_off_is_orderly(void)
     rig_fault(&rig, FAULT_POWER_OFF, SEC(10), victim, 1);
     rig_fault(&rig, FAULT_POWER_OFF, SEC(100), victim, 1); /* off already: nothing to do */
     rig_begin(&rig, 1);
+    rig_until(&rig, SEC(11) - 1);
+    CU_ASSERT_EQUAL(rig_role_now(&rig, 0).state, SIM_ROLE_OFF); /* its stop takes a second */
     rig_until(&rig, SEC(15));
     CU_ASSERT_EQUAL(rig_node(&rig, 2).power, SIM_SHUTDOWN);
     CU_ASSERT_TRUE(rig.facts[0][2].clean && !rig.facts[0][2].member);
@@ -128,7 +132,7 @@ static void test_power_off_is_orderly(void)
     CU_ASSERT_EQUAL(rig_node(&rig, 2).power, SIM_OFF);
     CU_ASSERT_EQUAL(rig_node(&rig, 2).restarts, 0);
     CU_ASSERT_EQUAL(rig.happened[SIM_SWITCHED_OFF], 1);
-    CU_ASSERT_EQUAL(rig.first[SIM_POWERED_OFF], SEC(20));
+    CU_ASSERT_EQUAL(rig.first[SIM_POWERED_OFF], SEC(21));
     CU_ASSERT_EQUAL(rig.happened[SIM_FENCED], 0);
     CU_ASSERT_EQUAL(sim_world_fault_count(rig.stage.world, 0), 1);
     CU_ASSERT_EQUAL(sim_world_fault_count(rig.stage.world, 1), 0);

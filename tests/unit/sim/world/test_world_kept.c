@@ -176,6 +176,8 @@ static bool views_hold(struct sim_world *w)
     struct sim_world *other = copy_of(w, TO_COMPARE);
     bool hold = true;
 
+    static const struct sim_ports no_ports;
+    other->ports = w->ports = &no_ports; /* a copy has none */
     sim_touch_all(other);
     for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
         size_t size = all * sizeof(struct cau_node_facts);
@@ -365,7 +367,7 @@ static void lay_out(uint32_t seed)
     for (int promotable = 0; promotable < 2; promotable++) {
         struct scenario_role *role = rig_role(&rig, draw(nodes - 1));
 
-        role->catch_up = SEC(draw(20));
+        role->catch_up.a = SEC(draw(20));
         role->probed = draw(2) == 0;
         role->elects_late = draw(4) == 0;
         rig_instances(&rig, 2, promotable);

@@ -53,7 +53,7 @@ static void database(sim_nsec catch_up, bool probed)
     rig_role(&rig, 0)->with_promoted = true;
     struct scenario_role *replica = rig_role(&rig, 0);
 
-    replica->catch_up = catch_up;
+    replica->catch_up.a = catch_up;
     replica->probed = probed;
     rig_instances(&rig, 2, true);
 }

@@ -42,7 +42,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]  # Ansible has no type ann
 
     def _is_in_ring(self, inventory: Inventory, cluster: str, rings: tuple[str, ...]) -> bool:
         nodes = set(inventory.nodes_of(cluster))
-        parts = [part for ring in rings if (part := nodes.intersection(inventory.hosts_of(ring)))]
+        hint = "; set caucus_rings to the groups of your rings"
+        parts = [part for ring in rings if (part := nodes.intersection(inventory.hosts_of(ring, hint)))]
         if parts and parts != [nodes]:
             raise FleetError(f"all nodes of {cluster} must be in the same one of the rings {', '.join(rings)}")
         if not parts and inventory.is_in_play(cluster):

@@ -51,9 +51,9 @@ class Inventory:
         # The password of --ask-become-pass. In the task's own copy of the context, a variable of its host replaces it.
         self._asked_password = getattr(current_process(), "_play_context").become_pass
 
-    def hosts_of(self, group: str) -> list[str]:
+    def hosts_of(self, group: str, hint: str = "") -> list[str]:
         if group not in self._groups:
-            raise FleetError(f"the inventory has no group {group}")
+            raise FleetError(f"the inventory has no group {group}{hint}")
         return self._groups[group]
 
     def nodes_of(self, cluster: str) -> list[str]:

@@ -181,7 +181,7 @@ static void test_stored_steps(void)
 static void test_run_again_only_if_work_remains(void)
 {
     check(format_screen(LOST_IN("Succeeded"), SIMULATED), "1 of 1|why n1 went down", "run again");
-    check(format_screen(LOST_IN("Installing"), SIMULATED), "0 of 1|run again", "");
+    check(format_screen(LOST_IN("Installing"), SIMULATED), "update unfinished|run again", "");
 }
 
 #define OUTAGES(planned)                                                                           \
@@ -197,12 +197,46 @@ static void test_planned_downtime_is_separate(void)
     check(format_screen(OUTAGES("true"), "{}"), "unexpected downtime: db 22s", "db 6s");
 }
 
+#define REFUSED(reason)                                                                            \
+    FAILED "'NodeResults':[{'Node':'n1'," UPDATED                                                  \
+           "'Status':'Succeeded'},{'Node':'n2','Status':'Failed',"                                 \
+           "'ErrorRecordData':{'FullyQualifiedErrorId':'" reason "','Message':'no'}}]"
+
+static void test_no_update_no_suspicion(void)
+{
+    check(format_screen(REFUSED("ServiceWouldStop"), "{}"), "nothing points", "ruled out");
+    check(format_screen(REFUSED("RoleFixed"), "{}"), "nothing points", "ruled out");
+    check(format_screen(REFUSED("DrainLostService"), "{}"), "ruled out", "");
+    check(format_screen(FAILED NODE("StandbyEnded", "no", "") "]", "{}"), "", "ruled out");
+    check(format_screen(FAILED "'FirstCause':{'FullyQualifiedErrorId':'StopRequested'}," NODE(
+                            "RestartPending", "no", "") "]",
+                        "{}"),
+          "", "ruled out");
+}
+
+#define RETRIED(name)                                                                              \
+    "{'Node':'" name "','Status':'Succeeded','Attempts':3,'TransientInstallErrors':["              \
+    "{'FullyQualifiedErrorId':'StageTimeout','Message':'slow; a hint','Attempt':1},"               \
+    "{'FullyQualifiedErrorId':'RebootTimeout','Message':'late; a hint','Attempt':2},"              \
+    "{'FullyQualifiedErrorId':'Fenced','Message':'no retry','Attempt':3}]}"
+
+static void test_retries(void)
+{
+    const char *run = "'Status':'Succeeded','NodeResults':[" RETRIED("n1") "," RETRIED("n2") "]";
+    check(format_screen(run, "{}"), "n1 and n2: retried because slow (StageTimeout)|because late",
+          "a hint|no retry");
+    check(format_long(run), "n1, n2: retried because late (RebootTimeout)|because slow",
+          "a hint|no retry");
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
         {"ranges and sites", test_names},
         {"only a mark with a cause blames an update", test_marks},
         {"a failed run gets a verdict on its updates", test_blame},
+        {"a refused drain or a stop makes no update suspect", test_no_update_no_suspicion},
+        {"each reason that a retry overcame gets one line", test_retries},
         {"the advice answers the cause", test_advice},
         {"stored steps take their place in the order", test_stored_steps},
         {"another run is advised only if work remains", test_run_again_only_if_work_remains},

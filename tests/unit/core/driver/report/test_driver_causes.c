@@ -122,7 +122,7 @@ static void causes(void)
     expect(text, "> dpkg: <no> space in /boot\n        Unpacking app ...\n        dpkg: error\n");
     expect(text, ": /boot has 3 MB left");
     expect(table, "\n'=n1,0x7,");
-    expect(table, ",dpkg: <no> space in /boot\n");
+    expect(table, ",dpkg: <no> space in /boot,");
     run_free(run);
     remove(path);
     rmdir(dir);

@@ -1,0 +1,29 @@
+/* Configuration files that packages manage with ucf instead of dpkg, such as sshd_config.
+ *
+ * ucf's variables do not mirror dpkg's options. UCF_FORCE_CONFFOLD also keeps files that nobody has
+ * edited, and UCF_FORCE_CONFFNEW replaces an edit without saving it. So neither is set, and ucf
+ * asks its question through debconf. The default answer keeps the edit. For Conffiles=new, an
+ * extra debconf database answers "install the package's version", and ucf saves FILE.ucf-old.
+ *
+ * A node may force new files itself, in /etc/ucf.conf. Only then do we save the edits. */
+#ifndef NODE_APT_UCF_H
+#define NODE_APT_UCF_H
+
+#include "core/util/strv.h"
+
+#include <stdbool.h>
+
+/* Returns the environment variable for Conffiles=new, as a malloc'd NAME=VALUE. */
+char *ucf_build_override(void);
+
+/* Adds the paths of the files that ucf manages. */
+void ucf_list_files(struct strv *ret);
+
+/* Call before dpkg configures packages. Returns NULL, or a malloc'd error message. */
+char *ucf_prepare(bool conffiles_new);
+
+/* Call afterwards. Puts each saved edit that ucf has replaced into FILE.ucf-old. After a crash, the
+ * next ucf_prepare() does that. */
+void ucf_finish(void);
+
+#endif

@@ -1,0 +1,109 @@
+/* See switchover.h.
+ *
+ * patronictl exits with 0 when it is refused, and Patroni refuses a replica for some seconds after
+ * its catch-up. So only the state counts, and the request is repeated. */
+#include "real-backend/node/patroni/switchover.h"
+
+#include "core/util/clock.h"
+#include "real-backend/node/patroni/keys.h"
+#include "real-backend/node/patroni/unit.h"
+#include "real-backend/node/replication/patroni.h"
+
+#include <libgen.h>
+#include <poll.h>
+
+#define TOTAL_MS   60000
+#define REQUEST_MS 120000 /* Patroni answers when the switchover is over */
+#define RESTART_MS 15000
+#define RETRY_MS   2000
+#define POLL_MS    300
+
+static const char *find_candidate(const struct wire_request *request)
+{
+    for (uint32_t i = 0; i < request->argument_count; i++) {
+        if (streq(request->arguments[i].name, PATRONI_CANDIDATE)) {
+            return request->arguments[i].value;
+        }
+    }
+    return NULL;
+}
+
+/* Returns Patroni's reason if it has refused, or else patronictl's last message; malloc'd. */
+static char *request_switchover(const struct patroni_state *state, const char *candidate)
+{
+    const struct patroni_unit *unit = patroni_unit();
+    CAU_OWNED char *program = xstrdup(unit->program);
+    STRV command = {0};
+    strv_addf(&command, "%s/patronictl", dirname(program));
+    strv_addf(&command, "--config-file=%s", unit->path);
+    strv_split(&command, "switchover --force", " ");
+    strv_addf(&command, "--leader=%s", state->self);
+    strv_addf(&command, "--candidate=%s", candidate);
+    strv_add(&command, state->scope);
+    NODE_TOOL tool;
+    patroni_run(&tool, unit, &command, REQUEST_MS);
+    return patroni_describe_failure(&tool);
+}
+
+/* Makes one attempt. Returns why the node may still be the leader afterwards, malloc'd. */
+static char *try_switchover(const struct patroni_state *state, const char *candidate)
+{
+    if (!patroni_may_succeed(state, patroni_find_member(state, candidate))) {
+        return xasprintf("%s cannot take over", candidate);
+    }
+    CAU_OWNED char *lag = patroni_measure_standby(candidate);
+    if (*lag != '\0') {
+        return xasprintf("the replica %s %s", candidate, lag);
+    }
+    return request_switchover(state, candidate);
+}
+
+/* A successor may have the leader key and yet fail to be promoted. */
+static bool has_other_primary(const struct patroni_state *state)
+{
+    const struct patroni_member *leader = patroni_find_member(state, state->leader);
+    return patroni_member_is_running(leader) && leader->is_primary &&
+           !streq(state->leader, state->self);
+}
+
+/* Waits a while for the former primary to run as a replica, so that its stop interrupts no start.
+ */
+static void await_restart(struct patroni_keys *keys)
+{
+    cau_msec limit = clock_monotonic_ms() + RESTART_MS;
+    while (clock_monotonic_ms() < limit && patroni_keys_read(keys) &&
+           !patroni_member_is_running(patroni_find_member(&keys->state, keys->state.self))) {
+        poll(NULL, 0, POLL_MS);
+    }
+}
+
+char *patroni_hand_over(const struct wire_request *request)
+{
+    const char *candidate = find_candidate(request);
+    CAU_OWNED char *why = xstrdup("it has become the primary meanwhile");
+    PATRONI_KEYS(keys);
+    bool was_leader = false;
+    cau_msec limit = clock_monotonic_ms() + TOTAL_MS, retry_at = 0;
+    while (!streq(candidate, "")) {
+        bool is_read = patroni_keys_read(&keys);
+        bool is_leader = is_read && streq(keys.state.leader, keys.state.self);
+        was_leader |= is_leader;
+        if (is_read && (!was_leader || has_other_primary(&keys.state))) {
+            break;
+        }
+        if (clock_monotonic_ms() >= limit || (is_leader && candidate == NULL)) {
+            return xasprintf("the primary was not handed over: %s",
+                             is_read ? why : keys.state.problem);
+        }
+        if (is_leader && !keys.state.is_switching && clock_monotonic_ms() >= retry_at) {
+            cau_replace(&why, try_switchover(&keys.state, candidate));
+            retry_at = clock_monotonic_ms() + RETRY_MS;
+        } else {
+            poll(NULL, 0, POLL_MS);
+        }
+    }
+    if (was_leader) {
+        await_restart(&keys);
+    }
+    return NULL;
+}

@@ -1,0 +1,96 @@
+/* See patroni.h. The connection is the one that Patroni makes itself. */
+#include "real-backend/node/replication/patroni.h"
+
+#include "real-backend/node/patroni/state.h"
+#include "real-backend/node/patroni/unit.h"
+#include "real-backend/node/replication/client.h"
+#include "real-backend/node/replication/postgres.h"
+
+#include <ctype.h>
+
+#define SUPERUSER "postgresql.authentication.superuser."
+
+/* The lines of postmaster.pid. */
+enum { PORT_LINE = 3, SOCKET_LINE, ADDRESS_LINE, LINE_COUNT };
+
+static char *setting_or(const char *path, const char *fallback)
+{
+    CAU_OWNED char *value = patroni_setting(path);
+    return xstrdup(*value != '\0' ? value : fallback);
+}
+
+static const char *choose_host(const char *const lines[LINE_COUNT])
+{
+    const char *address = wire_text(lines[ADDRESS_LINE]);
+    if (*wire_text(lines[SOCKET_LINE]) == '/' &&
+        node_json_is_true(node_json(patroni_unit()->config), "postgresql.use_unix_socket")) {
+        return lines[SOCKET_LINE];
+    }
+    return streq(address, "*") || streq(address, "0.0.0.0") ? "localhost" : address;
+}
+
+static void add_tls_settings(struct strv *environment)
+{
+    static const char *const names[] = {"sslmode", "sslcert", "sslkey", "sslrootcert", "sslcrl"};
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        CAU_OWNED char *path = xasprintf(SUPERUSER "%s", names[i]), *value = patroni_setting(path);
+        CAU_OWNED char *variable = xasprintf("PG%s=%s", names[i], value);
+        for (char *at = variable; *at != '='; at++) {
+            *at = (char)toupper((unsigned char)*at);
+        }
+        if (*value != '\0') {
+            strv_add(environment, variable);
+        }
+    }
+}
+
+void patroni_report_replication(struct cau_text *report)
+{
+    const struct patroni_unit *unit = patroni_unit();
+    if (unit->config == NULL) {
+        return;
+    }
+    CAU_OWNED char *data = patroni_setting("postgresql.data_dir");
+    CAU_OWNED char *pid_file = node_read("%s/postmaster.pid", data);
+    const char *lines[LINE_COUNT];
+    char *rest = pid_file;
+    for (size_t i = 0; i < LINE_COUNT; i++) {
+        lines[i] = strsep(&rest, "\n");
+    }
+    CAU_OWNED char *psql = patroni_postgres_program("psql");
+    CAU_OWNED char *login = setting_or(SUPERUSER "username", unit->user);
+    CAU_OWNED char *password = patroni_setting(SUPERUSER "password");
+    CAU_OWNED char *database = setting_or("postgresql.database", "postgres");
+    STRV environment = {0};
+    add_tls_settings(&environment);
+    const struct postgres_server server = {.service = PATRONI_SERVICE,
+                                           .data = data,
+                                           .user = unit->user,
+                                           .psql = psql,
+                                           .host = choose_host(lines),
+                                           .port = wire_text(lines[PORT_LINE]),
+                                           .login = login,
+                                           .password = password,
+                                           .database = database,
+                                           .libraries = "",
+                                           .environment = &environment,
+                                           .adapts_synchronous_names = true};
+    postgres_report(&server, report);
+}
+
+char *patroni_measure_standby(const char *name)
+{
+    CAU_TEXT(report);
+    patroni_report_replication(&report);
+    CAU_OWNED char *own = xasprintf(PATRONI_SERVICE "\t%s\t", name);
+    char *problem = xstrdup(DB_NOT_CONNECTED);
+    const char *rest = wire_text(report.data), *line;
+    for (size_t size; *problem != '\0' && next_line(&rest, &line, &size);) {
+        const char *value = skip_prefix(line, own);
+        value = value != NULL ? value : skip_prefix(line, PATRONI_SERVICE "\t" PROBE_ANY "\t");
+        if (value != NULL) {
+            cau_replace(&problem, xstrndup(value, strcspn(value, "\n")));
+        }
+    }
+    return problem;
+}

@@ -1,0 +1,58 @@
+#!/bin/sh
+# test_audit_apt.sh - security marks and audits (audit_cases.sh) with apt, and how it reads changelogs.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+. "$here/apt_box.sh"
+. "$here/deb_box.sh"
+. "$here/cases.sh"
+. "$here/audit_cases.sh"
+make_deb_root "$here/test_audit_apt.sh"
+rm -f "$root"/etc/dpkg/dpkg.cfg.d/* # a container's may exclude the documentation
+
+# entry SOURCE VERSION TEXT
+entry() {
+    printf '%s (%s) stable; urgency=high\n\n  * %s\n\n -- Test <test@example.invalid>  Mon, 05 Jan 2026 10:00:00 +0000\n\n' "$@"
+}
+
+build_fix() {
+    earlier=$(cat "$BOX/changelog-$1" 2>/dev/null || :)
+    { entry "$1" "$2-1" "Fix $3." && echo "$earlier"; } >"$BOX/changelog-$1"
+    changelog=$(cat "$BOX/changelog-$1") fix=yes build "$1" "$2"
+}
+install_version() { inside dpkg -i "/srv/main-security/$1_$2-1_all.deb" >/dev/null 2>&1; }
+installed_version() { inside dpkg-query -W -f '${Version}' "$1"; }
+
+cases_of_audit
+
+build_fix plain 4 CVE-2026-1004
+install_version plain 4
+audit --cve CVE-2026-1004 plain Fixed
+check "the oldest entry that names a CVE has the fix" '.[0].Clusters[0].Nodes[0].Packages[0].FixedVersion == "3-1"'
+
+changelog=$(entry suite 2-1 CVE-2026-2000) package main client 2-1 'Source: suite'
+changelog=$(entry linux 6.1.2-1 CVE-2026-3000) package main linux-libc-dev 6.1.2-1 'Source: linux'
+package main server 1-1 'Source: suite'
+package main linux-image-6.1.0-1-amd64 6.1.0-1 'Source: linux-signed (6.1.0+1)'
+package main linux-image-6.1.0-2-amd64 6.1.1-1 'Source: linux-signed (6.1.1+1)'
+inside sh -c 'dpkg -i /srv/main/client_* /srv/main/server_* /srv/main/linux-*' >/dev/null
+packages_are='.[0].Clusters[0].Nodes[0] | .State == "Missing" and (.Packages | map([.PackageName, .State])) =='
+caucus report audit local --cve CVE-2026-2000 --format json
+check "a package lacks the fix that another of its source has" "$packages_are"' [["client", "Fixed"], ["server", "Missing"]]'
+caucus report audit local --cve CVE-2026-3000 --format json
+check "so does the newest kernel" "$packages_are"' [["linux-image-6.1.0-2-amd64", "Missing"], ["linux-libc-dev", "Fixed"]]'
+
+# A metapackage has no changelog, and its new kernel has another name. The versions are not those of the source.
+withdraw
+package main meta 1:5-1 'Source: signed (5+1)'
+inside dpkg -i /srv/main/meta_5-1_all.deb >/dev/null
+changelog=$(entry signed 7+1 'CVE-2026-7000, CVE-2026-12' && entry core 6-1 '(CVE-2026-6000)' && entry core 5-1 CVE-2026-5000) \
+    package main image-7 7-1 'Source: signed (7+1)'
+package main meta 1:7-1 'Source: signed (7+1)' 'Depends: image-7'
+publish
+cves='[.[].update | select(.) | .advisories] == ["CVE-2026-6000 CVE-2026-7000", "CVE-2026-6000 CVE-2026-7000"]'
+apt Scan
+apt Stage --update meta=1:7-1 --update image-7=7-1
+check "the packages of one source share the new entries of its changelog" "$cves"
+apt Scan
+check "a scan reads the packages that are downloaded already" "$cves"
+[ "$failed" = 0 ]

@@ -1,0 +1,17 @@
+#!/bin/sh
+# test_audit_dnf.sh - security marks and audits (audit_cases.sh) with dnf.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+. "$here/apt_box.sh"
+. "$here/rpm_box.sh"
+. "$here/cases.sh"
+. "$here/audit_cases.sh"
+manager=dnf
+make_rpm_root "$here/test_audit_dnf.sh" rhel
+
+build_fix() { fix=important cve=$3 build "$1" "$2"; }
+install_version() { inside rpm -U --oldpackage "/srv/updates/$1-$2-1.noarch.rpm" 2>/dev/null; }
+installed_version() { inside rpm -q --qf '%{VERSION}-%{RELEASE}' "$1"; }
+
+cases_of_audit
+[ "$failed" = 0 ]

@@ -1,0 +1,1 @@
+struct cau_service row = {.managed = true, .stopped = false, .demoted = false};

@@ -1,0 +1,1 @@
+struct cau_service row = {.managed = other.stopped == 0};
