@@ -49,10 +49,10 @@ gauges_are() { # ACTIVE NODES-FAILED UNSUCCESSFUL
 }
 await gauges_are 1 1 1 # if the coordinator died now, CaucusCoordinatorSilent would fire
 kill -TERM "$coordinator"
-await logged stopping
-touch "$tmp/go"
+# The request goes through the cluster, and then cancels the script. A script that ended first would end the rollback.
 await gauges_are 0 1 1
 exits 1
+has_logged stopping
 has_logged 'Status  *Canceled'
 
 finish "$checks checks"
