@@ -277,8 +277,9 @@ static void test_recovery(void)
 {
     const struct recovery_row *rows = recoveries;
     for (size_t i = 0; i < COUNT(recoveries); i++) {
-        const struct cau_peer_changes changes = {{rows[i].excused, 0, rows[i].excused},
-                                                 {rows[i].regained, 0, rows[i].regained}};
+        const struct cau_peer_changes changes = {
+            .excused = {rows[i].excused, 0, rows[i].excused},
+            .regained = {rows[i].regained, 0, rows[i].regained}};
         struct cau_recovery recovery;
         struct cau_node_facts facts = {0};
         cau_recovery_judge(&recovery, &rows[i].service, &rows[i].note, rows[i].own, &changes);
@@ -290,6 +291,20 @@ static void test_recovery(void)
         CHECK_ROW(rows[i].own != SILENT || facts.instance_lost == 0);
         CHECK_ROW(!worse || facts.instance_lost == 7);
         CHECK_ROW(recovery.own_missing == ((rows[i].is & OWN) != 0));
+    }
+}
+
+static void test_instance_out_of_service_replaces_none(void)
+{
+    const struct cau_service service = {WEB(2)};
+    const struct cau_service_note note = {{2, 0, 0}, UNSCORED};
+    for (int in_service = 0; in_service <= 1; in_service++) {
+        struct cau_peer_changes changes = {0};
+        struct cau_recovery recovery;
+        cau_peer_changes_add(&changes, &service,
+                             &(struct cau_peer){PENDING, READY, .in_service = in_service});
+        cau_recovery_judge(&recovery, &service, &note, UNSCORED, &changes);
+        CU_ASSERT_EQUAL(recovery.lacks_instances, !in_service);
     }
 }
 
@@ -575,6 +590,7 @@ static const struct unit_test tests[] = {
     {"noted hosts", test_noted_hosts},
     {"peers", test_peers},
     {"recovery", test_recovery},
+    {"an instance out of service replaces none", test_instance_out_of_service_replaces_none},
     {"two services", test_two_services},
     {"failures", test_failures},
     {"a takeover", test_takeover},
