@@ -67,6 +67,8 @@ bool cau_bans_enabled(const struct cau_core *core);
 bool cau_failback_is_deferred(const struct cau_core *core, const struct cau_node *node);
 /* For a dry run: is the node's drain certain to be needed, and to be refused? [SPEC 1.6] */
 bool cau_service_would_refuse(const struct cau_core *core, const struct cau_node *node);
+/* Has the run given the node an error for its own services? */
+bool cau_services_have_failed(const struct cau_node *node);
 /* The service that a record of this node with this reason names, or 0. */
 uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node, uint8_t why);
 bool cau_node_may_be_out(const struct cau_node *node);

@@ -184,7 +184,10 @@ void cau_node_error(struct cau_core *core, struct cau_node *node, enum cau_reaso
     }
     if (node->error == CAU_WHY_NONE) {
         bool fenced = why == CAU_WHY_NODE_LOST && node->local.fenced;
-        node->attempt.error_service = cau_service_of(core, node, (uint8_t)why);
+        /* Another service may have stopped the run for the same reason. */
+        bool is_own = cau_services_have_failed(node) && cau_why_names_service((uint8_t)why);
+        node->attempt.error_service =
+            is_own ? node->service : cau_service_of(core, node, (uint8_t)why);
         node->error = (uint8_t)(fenced ? CAU_WHY_FENCED : why);
         cau_node_date_trouble(core, node);
         bool back = node->state >= CAU_NODE_RESUMING;

@@ -192,6 +192,11 @@ bool cau_service_others_out(const struct cau_core *core, const struct cau_node *
     return false;
 }
 
+bool cau_services_have_failed(const struct cau_node *node)
+{
+    return node->epoch.failure_reported || node->local.unrecovered;
+}
+
 uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node, uint8_t why)
 {
     if (!cau_why_names_service(why)) {

@@ -39,14 +39,9 @@ void cau_return_result(struct cau_core *core, struct cau_node *node, struct cau_
     require_new_view(core, node, ret);
 }
 
-static bool services_failed(const struct cau_node *node)
-{
-    return node->epoch.failure_reported || node->local.unrecovered;
-}
-
 static bool is_judged(const struct cau_core *core, const struct cau_node *node)
 {
-    return core->plan.policy.recover_limit_ms > 0 && !services_failed(node) &&
+    return core->plan.policy.recover_limit_ms > 0 && !cau_services_have_failed(node) &&
            !node->attempt.check_skipped;
 }
 
@@ -174,6 +169,14 @@ static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau
     return true;
 }
 
+/* Returns whether a changed node has its own instances back, and only replicas elsewhere are short.
+ * After a stop, such a node is unchecked: the stop's cause has often broken them [SPEC 9.4]. */
+static bool lacks_only_other_replicas(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->facts.service_short == 0 && node->facts.instance_lost == 0 &&
+           node->stored.unchecked && cau_node_was_updated(core, node);
+}
+
 /* Returns the error of a node that cannot be seen after a stop. Unless the run was canceled, the
  * reason of the stop is about another node. */
 static enum cau_reason unseen_reason(const struct cau_core *core)
@@ -243,6 +246,10 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     /* After a stop, only a replica that runs is still given time to catch up. */
     if (overdue || (idle && cau_stopping(core) && facts->service_short != 0)) {
         bool failed = missing == facts->monitor_failed;
+        if (cau_stopping(core) && !failed && lacks_only_other_replicas(core, node)) {
+            node->attempt.check_skipped = true;
+            return true;
+        }
         fail_recovery(core, node, failed ? CAU_WHY_SERVICE_FAILED : CAU_WHY_SERVICE_NOT_RECOVERED,
                       missing, ret);
         return true;
@@ -276,7 +283,7 @@ static enum cau_failback failback_mode(const struct cau_core *core, const struct
     if (away && cau_node_will_retry(core, node)) {
         return CAU_FAILBACK_LATER; /* the next drain would move them away again */
     }
-    return services_failed(node) ? CAU_FAILBACK_NONE : mode;
+    return cau_services_have_failed(node) ? CAU_FAILBACK_NONE : mode;
 }
 
 /* Brings roles back. True when that has to be waited for. A node whose
@@ -298,7 +305,8 @@ static bool fail_back(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_lock_write_later(core);
     }
     cau_node_set_reason(core, node, CAU_WHY_NONE, ret);
-    if (mode == CAU_FAILBACK_NONE && node->facts.roles_away > 0 && !services_failed(node)) {
+    if (mode == CAU_FAILBACK_NONE && node->facts.roles_away > 0 &&
+        !cau_services_have_failed(node)) {
         cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
     }
     struct cau_action *action = cau_emit(core, ret, CAU_ACT_RESUME, cau_index(core, node),

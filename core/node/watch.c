@@ -90,8 +90,8 @@ static void fail_member(struct cau_core *core, struct cau_node *node, struct cau
 static enum cau_reason service_loss(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
-    bool judged_already = node->epoch.failure_reported || node->local.unrecovered ||
-                          node->attempt.check_skipped || node->state == CAU_NODE_RESUMING;
+    bool judged_already = cau_services_have_failed(node) || node->attempt.check_skipped ||
+                          node->state == CAU_NODE_RESUMING;
     if (core->plan.policy.recover_limit_ms == 0 || judged_already) {
         return CAU_WHY_NONE;
     }
@@ -122,8 +122,7 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
 
 static bool is_observed(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->events.observing && !node->epoch.failure_reported && !node->local.unrecovered &&
-           !cau_stopping(core);
+    return node->events.observing && !cau_services_have_failed(node) && !cau_stopping(core);
 }
 
 static void name_lost_service(struct cau_node *node, enum cau_reason why)

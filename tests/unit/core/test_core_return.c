@@ -88,7 +88,7 @@ static void last_node_is_judged_too(void)
 static void stop_waits_two_minutes_for_a_replica(void)
 {
     run_to_return(1);
-    p.facts[0].replica_short = DB;
+    p.facts[0].replica_short = p.facts[0].instance_lost = DB;
     p.request = (struct cau_request){1, CAU_REQUEST_STOP};
     run_for(100000);
     CU_ASSERT(logged(""));
