@@ -28,15 +28,33 @@ static int read_list(void *into, const struct cau_flag *flag, const char *path)
     return fleet_read_list(&((struct request *)into)->reach, path);
 }
 
-#define AT(member) CAU_FLAG_AT(request, member)
+/* Stores the value of --package, --advisory or --cve. Unlike other flags, these refuse a second
+ * value, because an answer about the last one could be mistaken for an answer about both. */
+static int store_question(void *into, const struct cau_flag *flag, const char *text)
+{
+    const char **value = (void *)((char *)into + flag->offset);
+    if (*text == '\0') {
+        return cau_usage_error("report", "%s: the value is empty", flag->name);
+    }
+    if (*value != NULL && !streq(*value, text)) {
+        return cau_usage_error(
+            "report", "%s: given more than once; run one audit for %.80s and another for %.80s",
+            flag->name, *value, text);
+    }
+    *value = text;
+    return 0;
+}
+
+#define AT(member)       CAU_FLAG_AT(request, member)
+#define QUESTION(member) CAU_FLAG_CALL, AT(member), .take = store_question
 
 static const struct cau_flag flags[] = {
     {.what = "The question (one of these)"},
     {"--package", "NAME[=VERSION]",
      "a package, in at least this version [the newest that a node or a stored run has]",
-     CAU_FLAG_TEXT, AT(package)},
-    {"--advisory", "ID", "an advisory of dnf, or a patch of zypper", CAU_FLAG_TEXT, AT(advisory)},
-    {"--cve", "ID", "a CVE number, such as CVE-2026-1234", CAU_FLAG_TEXT, AT(cve)},
+     QUESTION(package)},
+    {"--advisory", "ID", "an advisory of dnf, or a patch of zypper", QUESTION(advisory)},
+    {"--cve", "ID", "a CVE number, such as CVE-2026-1234", QUESTION(cve)},
     {.what = "Output"},
     {"--format", "text|json|csv", "what to print [text]", CAU_FLAG_WORD, AT(format)},
     {.what = "The clusters"},

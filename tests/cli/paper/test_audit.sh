@@ -77,5 +77,11 @@ ends 64 report audit --package tls
 ends 64 report audit root@n1 --cve 2026-1001
 ends 64 report audit root@n1 --package 'tls*'
 ends 64 report audit root@n1 --package tls --cve CVE-2026-1001
+ends 64 report audit root@n1 --cve ''
+for flag in --package --advisory --cve; do
+    ends 64 report audit root@n1 "$flag" CVE-2026-1001 "$flag=CVE-2026-1002"
+    expect_match "$tmp/err" -e "$flag: .*CVE-2026-1001 .*CVE-2026-1002"
+    want "$flag twice must print no answer" [ ! -s "$tmp/out" ]
+done
 
 finish "the audit agrees with the nodes"
