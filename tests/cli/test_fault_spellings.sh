@@ -21,10 +21,14 @@ same crash:node=east1,at=5m 'crash: node=east1, at=5m' ' Crash : Node = EAST1 , 
 same site_power:site=west,at=5m site-power:site=west,at=5m SitePower:Site=West,At=5m 'SITE POWER:site=west,at=5m'
 same crash:when=east2:Restarting 'crash: when = East2 : restarting'
 same crash:when=east2:Suspending crash:when=east2:Draining
+for fault in crash:node=east1,at=5m isolate:node=east1,at=5m site_power:site=west,at=5m; do
+    same $fault $fault,lasts=never $fault,lasts=forever "$fault, lasts = For ever"
+done
 
 expect_refusal 64 'site-powr[^_]* site_power[^_]*$' simulate s.json --fault site-powr:site=west # only the nearest kind
 expect_refusal 64 crash:node=NAME simulate s.json --fault 'crash node=east1'
 ends 64 simulate s.json --fault crash:node=east1,at=1m,At=2m
+expect_refusal 64 ': lasts: ' simulate s.json --fault crash:node=east1,lasts=long # a file calls it repair
 
 # A file has no shorthands, so the message gives the form that it needs.
 for pair in site_power:crash site_link:partition update_kills:kills update_breaks:breaks; do

@@ -64,7 +64,7 @@ void print_fault_help(void)
     cau_wrap_item(
         stdout, "when=NODE:STATE",
         "or when a node enters a state, such as node2:Restarting; after=TIME adds a delay", 30);
-    cau_wrap_item(stdout, "lasts=TIME", "how long it lasts [for ever]", 30);
+    cau_wrap_item(stdout, "lasts=TIME", "how long it lasts, or forever [forever]", 30);
     cau_wrap_item(stdout, "update=ID",
                   "which update is bad [the first that needs a restart, or else the first]", 30);
     cau_wrap_item(stdout, "coordinator=NAME", "which coordinator is affected [the first]", 30);
@@ -188,6 +188,13 @@ static void append_services(cJSON *keys, char *name, const struct scenario *scen
     }
 }
 
+/* Returns whether the value of `lasts` means that the fault does not end. */
+static bool is_endless(const char *value)
+{
+    CAU_OWNED char *name = normalize_name(value, strlen(value));
+    return streq(name, "forever") || streq(name, "for_ever") || streq(name, "never");
+}
+
 /* Adds each KEY=VALUE to `keys`. Returns NULL, or a message (malloc'd). */
 static char *parse_keys(const char *text, const struct scenario *scenario, cJSON *keys)
 {
@@ -216,7 +223,7 @@ static char *parse_keys(const char *text, const struct scenario *scenario, cJSON
         } else if (json_get(keys, key) != NULL) {
             return xasprintf("%s: appears twice", key);
         } else {
-            set_string(keys, key, value);
+            set_string(keys, key, streq(key, "lasts") && is_endless(value) ? "never" : value);
         }
     }
     return NULL;
@@ -379,7 +386,13 @@ static int add_fault(struct scenario **scenario, const char *text, uint32_t *ret
     CAU_OWNED char *after = json_print(root);
     struct scenario *changed = why == NULL ? scenario_read(after, strlen(after), NULL, &why) : NULL;
     if (changed == NULL) {
-        return cau_usage_error(COMMAND, "--fault %s: %s", text, without_element(why));
+        const char *message = without_element(why);
+        if (json_get(keys, "lasts") != NULL && starts_with(message, "repair: ")) {
+            /* add_entry() has renamed the key. */
+            return cau_usage_error(COMMAND, "--fault %s: lasts: %s", text,
+                                   skip_prefix(message, "repair: "));
+        }
+        return cau_usage_error(COMMAND, "--fault %s: %s", text, message);
     }
     *ret_index = kind->fate != NULL ? UINT32_MAX : scenario_listed_faults(*scenario);
     scenario_free(*scenario);
