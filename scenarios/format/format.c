@@ -103,9 +103,9 @@ static const struct scn_table fencing = {ROWS("fencing", fencing_rows, scenario)
 
 static WORDS(synchronous, "synchronous_mode", "off", "on", "strict");
 static const struct scn_row patroni_rows[] = {
-    SPAN(scenario_patroni, ttl, "\"30s\"", .min = 1),
-    SPAN(scenario_patroni, loop_wait, "\"10s\"", .min = 1),
-    SPAN(scenario_patroni, retry_timeout, "\"10s\"", .min = 1),
+    SPAN(scenario_patroni, ttl, "\"30s\"", .min = 1, .in_seconds = true),
+    SPAN(scenario_patroni, loop_wait, "\"10s\"", .min = 1, .in_seconds = true),
+    SPAN(scenario_patroni, retry_timeout, "\"10s\"", .min = 1, .in_seconds = true),
     KEY(scenario_patroni, synchronous_mode, WORD, "\"off\"", .words = &synchronous_words),
     KEY(scenario_patroni, synchronous_node_count, INT, "1", .min = 1, .max = CAU_NODES_MAX),
     KEY(scenario_patroni, failsafe_mode, BOOL, "false"),

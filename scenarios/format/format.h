@@ -13,6 +13,7 @@
 
 #define NS_MAX (INT64_C(36525) * 86400 * 1000000000) /* the longest duration: a hundred years */
 
+#define SCN_SECOND      INT64_C(1000000000)
 #define SCN_OUTAGES_MAX 100000
 #define SCN_PERIOD_MIN  INT64_C(1000000000) /* of an outage that repeats */
 
@@ -78,7 +79,8 @@ struct scn_row {
     uint32_t required; /* likewise: where it must stand; UINT32_MAX = everywhere */
     uint8_t type;      /* enum scn_type */
     uint8_t width;
-    bool nullable; /* null is allowed, and means what absence means; not written */
+    bool nullable;   /* null is allowed, and means what absence means; not written */
+    bool in_seconds; /* SCN_SPAN: a whole number of seconds, at least 1, is allowed too */
 };
 
 /* What references point into. */

@@ -3,6 +3,7 @@
 
 #include "core/util/units.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
@@ -44,10 +45,29 @@ static void span(struct scn_reader *reader, const struct scn_at *at, int64_t min
     }
 }
 
+/* Reads a JSON number as whole seconds, from 1 s to `max`. */
+static void read_seconds(struct scn_reader *reader, const struct scn_at *at, sim_nsec max,
+                         sim_nsec *ret)
+{
+    double seconds = at->json->valuedouble;
+    int64_t most = max / SCN_SECOND;
+
+    if (seconds < 1 || seconds > (double)most || seconds != floor(seconds)) {
+        scn_fail(reader, at, "must be " DURATION ", or whole seconds, 1..%" PRId64 ", is %.15g",
+                 most, seconds);
+        return;
+    }
+    *ret = (sim_nsec)seconds * SCN_SECOND;
+}
+
 void scn_read_span(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
     sim_nsec *ret = to->place;
 
+    if (to->row->in_seconds && json_kind(at->json) == JSON_NUMBER) {
+        read_seconds(reader, at, to->row->max, ret);
+        return;
+    }
     span(reader, at, to->row->min, to->row->max, ret);
     if (to->row->type == SCN_MSEC) {
         if (*ret % 1000000 != 0) {

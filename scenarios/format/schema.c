@@ -107,6 +107,10 @@ static void put_value(struct cau_text *to, const struct scn_row *row, bool count
         cau_text_say(to, EITHER("{'type':'number','minimum':0,'maximum':1}", LIKE(PERCENT)));
     } else if (row->type == SCN_INT || row->type == SCN_REAL || row->type == SCN_CHANCE) {
         put_range(to, row->type == SCN_INT ? "integer" : "number", row->min, row->max);
+    } else if (row->in_seconds) {
+        cau_text_say(to, "{'anyOf':[" REF("duration") ",");
+        put_range(to, "integer", 1, row->max / SCN_SECOND);
+        cau_text_say(to, "]}");
     } else if (row->type == SCN_SPAN) {
         cau_text_say(to, row->min < 0 ? REF("signedDuration")
                          : never      ? EITHER(REF("duration"), NEVER)

@@ -15,6 +15,11 @@ ends 0 scenario new --patroni --nodes 5 --sites 3
 ends 64 scenario new --patroni --witness
 ends 64 scenario new --patroni --nodes 1
 
+echo "a number is seconds, as in Patroni's own configuration"
+jq '.cluster.patroni += {ttl: 90, loop_wait: 5, retry_timeout: 20}' full.json >seconds.json
+ends 0 scenario expand seconds.json
+is '.cluster.patroni | [.ttl, .loop_wait, .retry_timeout]' '["1m30s","5s","20s"]'
+
 echo "what makes no sense under Patroni gets one error"
 while IFS='#' read -r change message; do
     jq "$change" full.json >wrong.json
@@ -29,6 +34,10 @@ done <<'END'
 .cluster.quorum = {"witness": {"algorithm": "ffsplit"}}#cluster.quorum: .*Patroni
 .cluster.detection = "30s"#cluster.detection: .*Patroni
 .cluster.patroni.ttl = "19s"#cluster.patroni.ttl: .*loop_wait
+.cluster.patroni.ttl = 19#cluster.patroni.ttl: .*loop_wait
+.cluster.patroni.ttl = 1e30#cluster.patroni.ttl: .*seconds
+.cluster.patroni.loop_wait = 0#cluster.patroni.loop_wait: .*seconds
+.cluster.patroni.retry_timeout = 1.5#cluster.patroni.retry_timeout: .*seconds
 .cluster.patroni.synchronous_mode = "quorum"#synchronous_mode: .*strict
 .node_defaults = {"fence_needs": "nothing"}#node_defaults.fence_needs: .*Patroni
 .nodes[1].kind = "remote"#kind: .*Patroni

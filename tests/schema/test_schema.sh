@@ -21,6 +21,7 @@ cat >"$tmp/good/durations.json" <<'END'
   "5ms", "1h30m", "2.5s", "30 min", "1 hour 18 minutes", "202.7 min", "0:11:43", "01:30:00", "00:01:49.772",
   "1.02:03:04", "PT1H30M", "P1D", "P1DT2H", "1h30", "5 min 30"]}}], "start": "2027-01-09 22:00+01:00"}
 END
+jq '.cluster.patroni = {ttl: 30, loop_wait: 10, retry_timeout: 10}' scenarios/patroni.json >"$tmp/good/patroni-seconds.json"
 need 90 "good files" "$(find "$tmp/good" -type f | wc -l)"
 want "validator and reader must agree" /usr/bin/python3 tests/schema/compare.py scenario "$CAUCUS" \
     "$tmp/schema.json" "$tmp/good" tests/unit/scenarios/wrong_scenarios.txt "$tmp"
