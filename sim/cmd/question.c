@@ -278,6 +278,7 @@ int question_load(struct question *question)
         code = capture(command, question->subject, &question->over, &question->scenario);
     } else if ((question->scenario = scenario_read_file(question->subject, &settings, &why)) ==
                NULL) {
+        sim_over_name_flag(&question->over, &why);
         if (scn_is_saved_configuration(question->subject)) {
             cau_replace(&why, xasprintf("%s; if this is a saved configuration, `caucus capture "
                                         "--cib %s --out FILE` makes a scenario of it",

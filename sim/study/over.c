@@ -69,7 +69,22 @@ void sim_over_apply(const struct sim_over *over, struct scenario *scenario, cons
 
 int sim_over_option(void *into, const struct cau_option *option, const char *text)
 {
-    return add(into, xasprintf("policy.%s=%s", option->name, text));
+    struct sim_over *over = into;
+    over->flags.has[option - cau_option_table] = true;
+    return add(over, xasprintf("policy.%s=%s", option->name, text));
+}
+
+void sim_over_name_flag(const struct sim_over *over, char **why)
+{
+    for (size_t i = 0; i < cau_option_count; i++) {
+        CAU_OWNED char *key = xasprintf("policy.%s: ", cau_option_table[i].name);
+        if (over->flags.has[i] && starts_with(*why, key)) {
+            char flag[CAU_OPTION_FLAG_MAX];
+            cau_replace(why, xasprintf("%s: %s", cau_option_flag(&cau_option_table[i], flag),
+                                       skip_prefix(*why, key)));
+            return;
+        }
+    }
 }
 
 const char *sim_over_name(const struct sim_over *over)

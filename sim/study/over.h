@@ -12,6 +12,7 @@ struct sim_over {
     const char *profile;          /* or NULL */
     char *settings[SIM_OVER_MAX]; /* each "policy.NAME=VALUE"; malloc'd */
     size_t count;
+    struct cau_option_rows flags;   /* the options that were given as flags of their own */
     const char *assume;             /* the name of a set of example failure rates, or NULL */
     struct sim_durations durations; /* for these two see sim_over_apply */
     bool coordinator_outside;
@@ -42,6 +43,10 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
             "the same as --NAME VALUE; start=2027-01-09 sets the day on which the run starts",     \
             CAU_FLAG_CALL, .take = sim_over_set                                                    \
     }
+
+/* Rewrites "policy.max_failed_nodes: ..." in `*why` (malloc'd) to "--max-failed-nodes: ...", if the
+ * command line has that flag. */
+void sim_over_name_flag(const struct sim_over *over, char **why);
 
 /* The option that a setting names, or NULL. */
 const struct cau_option *sim_over_option_of(const char *setting);

@@ -119,6 +119,9 @@ simulate contoso-fc1.json --set policy.max_failed_nodes | 65 | policy.max_failed
 simulate contoso-fc1.json --set "" | 65 | NAME=VALUE
 simulate contoso-fc1.json --set nodes=5 | 65 | nodes=5 policy.nodes
 simulate contoso-fc1.json --set policy.nonsense=1 | 65 | policy.nonsense:
+simulate contoso-fc1.json --max-failed-nodes x | 65 | --max-failed-nodes: 0..65534
+simulate contoso-fc1.json --max-failed-nodes 4 | 65 | --max-failed-nodes: 0..3 4
+forecast contoso-fc1.json --exclude X | 65 | --exclude: X
 simulate contoso-fc1.json --set policy.max_failed_nodes= | 65 | policy.max_failed_nodes: 0..65534
 simulate contoso-fc1.json --set policy.max_failed_nodes=1.5 | 65 | policy.max_failed_nodes: 0..65534
 simulate contoso-fc1.json --set policy.max_failed_nodes=4 | 65 | policy.max_failed_nodes: 0..3 4

@@ -183,6 +183,7 @@ static int read_scenario(const struct policy_check *check, struct checked_scenar
     struct scenario *after = read_side(question, sim_over_of(&question->over, NULL), named, &why);
     if (after == NULL) {
         const char *profile = question->over.profile;
+        sim_over_name_flag(&question->over, &why);
         return cau_fail(COMMAND, CAU_EXIT_INPUT, "%s with %s: %s", question->subject,
                         profile != NULL ? profile : "the given options", why);
     }
