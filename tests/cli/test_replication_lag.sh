@@ -16,6 +16,12 @@ for probed in true false; do
     expect_match run/trace.txt 'node1 .*why=\(ReplicaBehind\|NothingToPromote\)'
 done
 
+echo "the summary speaks of several replicas in the plural"
+"$CAUCUS" scenario new --nodes 3 --database postgresql >three.json
+ends 2 simulate three.json --engine heap --fault replication_lag:service=db,at=1s --details
+expect_no_match out 'copy of db on node2 and node3'
+expect_wording out 'node2 and node3'
+
 echo "a crash of the primary promotes a replica that lags, and the writes count as lost"
 jq '.faults = [{kind: "replication_lag", nodes: ["node3"], at: "1s"}, {kind: "crash", nodes: ["node1"], at: "2s"}] |
     .nodes = 3 | del(.cluster.quorum) | .roles[1].node = "node3"' pair.json >crash.json

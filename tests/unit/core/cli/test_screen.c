@@ -140,7 +140,7 @@ static void test_wide_and_narrow(void)
            "\n"
            "node1  Installing    1m12s  attempt 2  installs updates\n"
            "node2  Failed        5m40s  attempt 4  the node did not come back within "
-           "reboot_timeout_minutes; check its console\n"
+           "reboot_timeout_minutes; check the console\n"
            "node3  Waiting      14m32s  the cluster would lose quorum without this node; "
            "`caucus check` shows which votes are missing\n");
     expect(40, 24,
@@ -420,7 +420,7 @@ static void test_tell(void)
           .why = CAU_WHY_REBOOT_TIMEOUT,
           .retry = true},
          "00:00:01  node10  restarts (attempt 2): the node did not come back within "
-         "reboot_timeout_minutes; check its console; will be retried\n"},
+         "reboot_timeout_minutes; check the console; will be retried\n"},
         {{.at = START, .type = CAU_REC_NODE_RESULT, .status = CAU_STATUS_FAILED},
          "00:00:00  node1   has failed\n"},
         {{.at = START, .type = CAU_REC_ACTIVITY_ID_MAP, .run = {1, 2}},

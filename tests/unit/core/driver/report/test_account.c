@@ -265,8 +265,26 @@ static void test_earlier_version(void)
         "Cause     n1: it broke (RebootTimeout)\n"
         "Now       n1 is in standby for the update\n"
         "Now       that was the last known state: the run did not look at the cluster at its end\n"
-        "Next      n1: check its console\n"
+        "Next      n1: check the console\n"
         "Next      `caucus status CLUSTER` shows how the cluster stands\n");
+}
+
+/* One step can be for several nodes, where "its" would have nothing to refer to. */
+static void test_step_for_several_nodes(void)
+{
+    begin();
+    add_result("n1", "Failed", CAU_WHY_REBOOT_TIMEOUT, "");
+    add_result("n2", "Failed", CAU_WHY_REBOOT_TIMEOUT, "");
+    add_result("n3", "Failed", CAU_WHY_WOULD_NOT_RETURN, "");
+    add_result("n4", "Failed", CAU_WHY_WOULD_NOT_RETURN, "");
+    add_end("Failed", CAU_WHY_NONE, CAU_WHY_NONE, "");
+    check_account(NULL, NULL,
+                  "Cause     n1: it broke (RebootTimeout)\n"
+                  "Now       unknown: the run did not look at the cluster at its end\n"
+                  "Next      n1 and n2: check the console\n"
+                  "Next      n3 and n4: correct corosync.conf or fstab\n"
+                  "Next      `caucus status CLUSTER` shows how the cluster stands\n");
+    CU_ASSERT_PTR_NULL(strstr(cau_reason_hint(CAU_WHY_SERVICE_NOT_RECOVERED), " its "));
 }
 
 int main(void)
@@ -280,6 +298,7 @@ int main(void)
         {"no run is advised when nothing remains", test_crash_and_return},
         {"revised results win", test_revised_results},
         {"a report of an earlier version", test_earlier_version},
+        {"a step fits several nodes", test_step_for_several_nodes},
     };
     cau_text_init(&records);
     int code = UNIT_MAIN("account", tests);
