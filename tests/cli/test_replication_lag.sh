@@ -21,6 +21,7 @@ echo "the summary speaks of several replicas in the plural"
 ends 2 simulate three.json --engine heap --fault replication_lag:service=db,at=1s --details
 expect_no_match out 'copy of db on node2 and node3'
 expect_wording out 'node2 and node3'
+expect_wording out 'lasts=5m'
 
 echo "a crash of the primary promotes a replica that lags, and the writes count as lost"
 jq '.faults = [{kind: "replication_lag", nodes: ["node3"], at: "1s"}, {kind: "crash", nodes: ["node1"], at: "2s"}] |

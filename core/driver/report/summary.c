@@ -141,7 +141,7 @@ static void print_report(FILE *file, const struct cau_report *report, const cJSO
     cau_account_print(file, &items, is_cause ? "Simulated|Because|Now" : "Simulated|Cause|Now");
     cau_account_print(file, advice, "Next");
     cau_account_print(file, &items, is_cause ? "" : "Because");
-    cau_account_print(file, advice, "Try");
+    cau_account_print(file, advice, "Hint");
     cau_account_print(file, &items, "Replaced|Withheld");
     CAU_TEXT(omissions);
     cau_left_out_append(&omissions, &report->left_out, OMISSIONS_LISTED);
