@@ -166,11 +166,13 @@ static bool is_known_to(const struct sim_checker *c, uint32_t coordinator, uint3
            !cau_guid_equal(c->harms[update].run, c->coordinators[coordinator].run);
 }
 
-/* After a rollback: did another run install the update than the one that found its harm? */
+/* Did another run install the update than the one that found its harm? It is no suspect then, which
+ * shows once a rollback or keep_suspects has removed the suspects. */
 static enum sim_exemption exempt_if_earlier(const struct sim_checker *c, uint32_t update)
 {
     const struct known_harm *harm = &c->harms[update];
-    return exempt_if(c->any_undone && harm->node != 0 && harm->installer != 0 && !harm->undone &&
+    bool are_removed = c->any_undone || run_options(c)->keep_suspect_count > 0;
+    return exempt_if(are_removed && harm->node != 0 && harm->installer != 0 && !harm->undone &&
                          !cau_guid_equal(c->coordinators[harm->installer - 1].run, harm->run),
                      EXEMPT_EARLIER_CAUSE);
 }

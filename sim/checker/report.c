@@ -96,7 +96,7 @@ static void check_left(struct sim_checker *c, const struct sim_world *world, uin
     const struct claim *claim = &c->turns[node].claim;
     const struct node_history *state = &c->nodes[node];
     sim_nsec since = state->up_at > state->installed_at ? state->up_at : state->installed_at;
-    bool unready = !actual->quorate || !actual->clean || actual->busy ||
+    bool unready = !actual->quorate || !actual->clean || actual->to_be_fenced || actual->busy ||
                    since > claim->at - SETTLED ||
                    c->turns[node].resumed_at > claim->at - checker_slack(c);
     enum sim_exemption exemption =
