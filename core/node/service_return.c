@@ -169,12 +169,22 @@ static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau
     return true;
 }
 
-/* Returns whether a changed node has its own instances back, and only replicas elsewhere are short.
- * After a stop, such a node is unchecked: the stop's cause has often broken them [SPEC 9.4]. */
-static bool lacks_only_other_replicas(const struct cau_core *core, const struct cau_node *node)
+/* Ends the wait for a service that is still short. After a stop, a changed node that has its own
+ * instances back is only unchecked, because the stop's cause has often broken the other replicas.
+ */
+static void give_up_service(struct cau_core *core, struct cau_node *node, uint32_t service,
+                            struct cau_actions *ret)
 {
-    return node->facts.service_short == 0 && node->facts.instance_lost == 0 &&
-           node->stored.unchecked && cau_node_was_updated(core, node);
+    const struct cau_node_facts *facts = &node->facts;
+    bool is_intact = facts->service_short == 0 && facts->instance_lost == 0;
+    if (service == facts->monitor_failed) {
+        fail_recovery(core, node, CAU_WHY_SERVICE_FAILED, service, ret);
+    } else if (cau_stopping(core) && is_intact && node->stored.unchecked &&
+               cau_node_was_updated(core, node)) {
+        node->attempt.check_skipped = true;
+    } else {
+        fail_recovery(core, node, CAU_WHY_SERVICE_NOT_RECOVERED, service, ret);
+    }
 }
 
 /* Returns the error of a node that cannot be seen after a stop. Unless the run was canceled, the
@@ -245,13 +255,7 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     }
     /* After a stop, only a replica that runs is still given time to catch up. */
     if (overdue || (idle && cau_stopping(core) && facts->service_short != 0)) {
-        bool failed = missing == facts->monitor_failed;
-        if (cau_stopping(core) && !failed && lacks_only_other_replicas(core, node)) {
-            node->attempt.check_skipped = true;
-            return true;
-        }
-        fail_recovery(core, node, failed ? CAU_WHY_SERVICE_FAILED : CAU_WHY_SERVICE_NOT_RECOVERED,
-                      missing, ret);
+        give_up_service(core, node, missing, ret);
         return true;
     }
     cau_service_wait(
