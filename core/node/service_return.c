@@ -169,9 +169,8 @@ static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau
     return true;
 }
 
-/* Ends the wait for a service that is still short. After a stop, a changed node that has its own
- * instances back is only unchecked, because the stop's cause has often broken the other replicas.
- */
+/* Ends the wait for a service that is still short. A stop's cause has often broken other replicas,
+ * so after a stop a changed node is only unchecked, unless its own is known to be worse. */
 static void give_up_service(struct cau_core *core, struct cau_node *node, uint32_t service,
                             struct cau_actions *ret)
 {
@@ -182,6 +181,7 @@ static void give_up_service(struct cau_core *core, struct cau_node *node, uint32
     } else if (cau_stopping(core) && is_intact && node->stored.unchecked &&
                cau_node_was_updated(core, node)) {
         node->attempt.check_skipped = true;
+        node->local.unrecovered = true; /* it gets no roles back [SPEC 9.6] */
     } else {
         fail_recovery(core, node, CAU_WHY_SERVICE_NOT_RECOVERED, service, ret);
     }

@@ -85,6 +85,16 @@ static void last_node_is_judged_too(void)
 }
 
 /* SPEC 9.4 */
+static void stop_leaves_node_unchecked_for_other_replica(void)
+{
+    run_to_return(1);
+    p.facts[0].replica_short = DB;
+    p.request = (struct cau_request){1, CAU_REQUEST_STOP};
+    run_for(130000);
+    CU_ASSERT(logged("release0 0:PartiallyFailed,Unchecked "));
+}
+
+/* SPEC 9.4 */
 static void stop_waits_two_minutes_for_a_replica(void)
 {
     run_to_return(1);
@@ -176,6 +186,8 @@ int main(void)
         {"a short recovery writes nothing", short_recovery_writes_nothing},
         {"an old score is not trusted", old_score_is_not_trusted},
         {"the last node is judged too", last_node_is_judged_too},
+        {"after a stop, another node's replica means no blame and no failback",
+         stop_leaves_node_unchecked_for_other_replica},
         {"a stop waits two minutes for a replica", stop_waits_two_minutes_for_a_replica},
         {"a failed start stops the run", failed_start_stops_the_run},
         {"a failed start seen with a drain's end", failed_start_seen_with_the_end_of_the_drain},
