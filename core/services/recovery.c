@@ -28,9 +28,12 @@ void cau_peer_changes_add(struct cau_peer_changes *changes, const struct cau_ser
     /* If every configured instance runs, the peer may well have the one that moved. */
     bool returned = peer->noted == CAU_HOST_PENDING && service->now.running < service->configured;
     changes->regained.running += returned && peer->now >= CAU_HOST_RUNNING;
-    changes->leaving += returned && peer->now >= CAU_HOST_RUNNING && !peer->in_service;
     changes->regained.ready +=
         (returned || peer->noted == CAU_HOST_RUNNING) && peer->now == CAU_HOST_READY;
+    if (returned && !peer->in_service) {
+        changes->leaving.running += peer->now >= CAU_HOST_RUNNING;
+        changes->leaving.ready += peer->now == CAU_HOST_READY;
+    }
 }
 
 /* Subtracts the excused instances, but never the last one. */
@@ -76,7 +79,8 @@ void cau_recovery_judge(struct cau_recovery *ret, const struct cau_service *serv
     }
     /* What other nodes have regained is no replacement for an instance that has left this one. An
      * instance that the note left out, because its node is out of service, replaces none at all. */
-    struct cau_counts leaving = {.running = own & CAU_INSTANCE_RUNNING ? changes->leaving : 0};
+    struct cau_counts leaving =
+        own & CAU_INSTANCE_RUNNING ? changes->leaving : (struct cau_counts){0};
     struct cau_counts regained = left ? changes->regained : leaving;
     struct cau_counts now = service->now, expected = {0};
     expected.running = expect(note->counts.running, changes->excused.running) + regained.running;

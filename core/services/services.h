@@ -219,7 +219,7 @@ struct cau_peer {
 /* How other nodes have changed the counts since a note. It starts as all zero. */
 struct cau_peer_changes {
     struct cau_counts excused, regained;
-    uint32_t leaving; /* the regained instances that run on nodes out of service */
+    struct cau_counts leaving; /* the part of `regained` that is on nodes out of service */
 };
 
 /* Adds one node. Those whose level has not changed may be left out. */

@@ -305,6 +305,9 @@ static void test_instance_out_of_service_replaces_none(void)
                              &(struct cau_peer){PENDING, READY, .in_service = in_service});
         cau_recovery_judge(&recovery, &service, &note, UNSCORED, &changes);
         CU_ASSERT_EQUAL(recovery.lacks_instances, !in_service);
+        cau_recovery_judge(&recovery, &(struct cau_service){DB(3, 1, 2)},
+                           &(struct cau_service_note){{2, 1, 2}, PRIMARY}, PRIMARY, &changes);
+        CU_ASSERT_EQUAL(recovery.lacks_replicas, !in_service);
     }
 }
 
