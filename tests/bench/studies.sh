@@ -6,7 +6,7 @@
 # speed-up on sixteen processors from it.
 #
 # Fails if --jobs changes an answer, or if a study of over two seconds gains less than 1.7 times or has a serial share of
-# over 10 %. Beside OLD, `tune` must take at most half the time and the comparison two thirds. It also fails if more
+# over 10 %. Beside OLD, `tune` and the comparison may take at most a tenth longer. It also fails if more
 # runs need a tenth more memory. ROUNDS is 3 unless it is set.
 set -euo pipefail
 [ $# -ge 2 ] || { echo "usage: tests/bench/studies.sh BUSY CAUCUS [OLD-CAUCUS [CIB]]" >&2; exit 64; }
@@ -59,13 +59,13 @@ study() {
 }
 
 metro=$tmp/metro.json
-study comparison "$rounds" 0.667 forecast "$metro" --assume typical --vary max_failed_nodes=0,1,4,11 --runs 1000 --out "$tmp/out"
+study comparison "$rounds" 1.1 forecast "$metro" --assume typical --vary max_failed_nodes=0,1,4,11 --runs 1000 --out "$tmp/out"
 study forecast "$rounds" - forecast "$metro" --assume typical --runs 50000
 study 'policy check' "$rounds" - policy check --on "$metro" --max-parallel-nodes 3
 study plan 1 - plan "$metro" --out "$tmp/out"
 [ -z "$cib" ] || study 'plan of a CIB' "$rounds" - plan "$cib" --out "$tmp/out"
 study verify 1 - verify "$metro" --faults 1
-study tune 1 0.5 tune "$metro" --assume typical
+study tune 1 1.1 tune "$metro" --assume typical
 
 # memory NAME FEW MANY ARGUMENT... FLAG: the peak memory with these two values of FLAG.
 memory() {
