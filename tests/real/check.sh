@@ -177,7 +177,7 @@ for family in fedora:/etc/yum.repos.d suse:/etc/zypp/repos.d; do
         printf '[base]\nbaseurl=https://mirror.invalid/?me@home&secret-%s\n[%s]\nenabled = 0\nmetalink=https://more.invalid\n' \
             \$(uname -n) \$(uname -n) >$repo"
     at node2 "sed -i 's/= 0/= 1/' $repo"
-    finds sources node2 --skip packages
+    finds sources node2 --skip packages,changed-agents # these nodes have no rpm
 done
 everywhere 'cp /usr/lib/os-release /etc'
 

@@ -51,8 +51,6 @@ recover_elsewhere() { # NAME
     mkdir -p "$work/$1/home"
     XDG_STATE_HOME=$work/$1/home "$caucus" recover testbed --force --out "$work/$1/run" >"$work/$1/out" 2>&1 || code=$?
     [ $code = 0 ] || { cat "$work/$1/out" >&2; fail "round $round: recover ended with $code"; }
-    [ "$what" = Suspend ] || grep -q -w "$node" "$work/$1/out" "$work/$1/run/report.json" ||
-        fail "round $round: recover does not say that $node is still suspended"
 }
 
 let_go() { # first the command or first the coordinator
@@ -85,12 +83,17 @@ for ((round = 1; round <= rounds; round++)); do
     if [ $(((round - 1) % 9)) -lt 6 ]; then
         by=recover
         recover_elsewhere "new$round"
+        [ "$what" = Suspend ] || grep -q -w "$node" "$work/new$round/out" "$work/new$round/run/report.json" ||
+            fail "round $round: recover does not say that $node is still suspended"
         state_of_nodes >"$work/before"
         let_go
         check_old "$name"
         state_of_nodes | diff "$work/before" - >&2 || fail "round $round: the late $what changed something"
         check_booted 0
         resume_by_hand
+        # The drain's ban stays until a coordinator has seen the replica run again.
+        on node1 crm_resource --wait --timeout 300s
+        recover_elsewhere "lift$round"
     else
         by=take-over
         run_start "new$round" --take-over
