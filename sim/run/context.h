@@ -33,7 +33,7 @@ struct sim_history {
 struct sim_watch sim_history_watch(struct sim_history *history);
 void sim_history_clear(struct sim_history *history);
 
-/* Returns a new context, without "Later", "Assumed" and "Experiments". */
+/* Returns a new context, without "LostWrites", "Later", "Assumed" and "Experiments". */
 cJSON *sim_context_of(const struct sim_history *history, const struct sim_outcome *outcome);
 
 /* Returns "Failed, a service failed on an updated node" or "died", malloc'd. */

@@ -28,6 +28,8 @@ jq '.faults = [{kind: "replication_lag", nodes: ["node3"], at: "1s"}, {kind: "cr
     .nodes = 3 | del(.cluster.quorum) | .roles[1].node = "node3"' pair.json >crash.json
 "$CAUCUS" forecast crash.json --runs 10 --format json >out 2>err || :
 is .Events.writes_lost.Runs 10
+"$CAUCUS" simulate crash.json --engine heap --details >out 2>err || :
+expect_wording out 'writes were lost'
 
 echo "each catch-up draws its own time"
 jq '.roles[0, 1].catch_up = {sequence: ["10m", "1s"]}' pair.json >varied.json

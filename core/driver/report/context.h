@@ -15,7 +15,8 @@
  *         "HardwareDefect": true,                                 one has kept a node from booting
  *         "OtherRuns": ["night1: Succeeded"],
  *         "HiddenFailures": 1,                                    of those, if any did not succeed
- *         "Later": "...",                                         what happened after the run
+ *         "LostWrites": "...",                                    if a replica took over while
+ * behind "Later": "...",                                         what happened after the run
  *         "Assumed": "...",
  *         "Experiments": ["..."]}                                 what to try next
  */
