@@ -95,6 +95,7 @@ static cau_msec find_stop_time(const struct snapshot *snapshot, const struct ser
     return node->facts.standby == CAU_STANDBY_OURS ? 0 : now;
 }
 
+/* A run bans and frees a replica in each turn, so it logs only a copy that it keeps stopped. */
 static void log_change(struct real_backend *backend, const struct service *service,
                        const struct snapshot_node *node, enum cau_ban kind)
 {
@@ -102,6 +103,9 @@ static void log_change(struct real_backend *backend, const struct service *servi
         [CAU_BAN_NONE] = "is no longer banned from promotion",
         [CAU_BAN_PROMOTION] = "is banned from promotion until it is in sync",
         [CAU_BAN_INSTANCE] = "is outdated, and is kept stopped; see `caucus status`"};
+    if (backend->options.plan->mode == CAU_MODE_RUN && kind != CAU_BAN_INSTANCE) {
+        return;
+    }
     backend_say(backend, CAU_NO_NODE,
                 xasprintf("the copy of %s on %s %s", service->name, node->name, changes[kind]));
 }

@@ -234,6 +234,16 @@ bool guard_primary_is_missing(const struct guard *guard, const struct snapshot_n
     return false;
 }
 
+/* Returns whether the node's replica lacks nothing but the end of its ban, as in every turn. */
+static bool awaits_only_lift(const struct guard *guard, const struct snapshot_node *node,
+                             uint32_t index)
+{
+    uint8_t own = guard_instance(guard, index_of(guard, node), index);
+    return cau_instance_awaits_lift(&guard->rows[index], own) &&
+           cau_instance_level(&guard->rows[index], own & (uint8_t)~CAU_INSTANCE_BANNED) ==
+               CAU_HOST_READY;
+}
+
 void guard_explain(const struct guard *guard, const struct snapshot_node *node,
                    struct cau_text *text)
 {
@@ -244,8 +254,9 @@ void guard_explain(const struct guard *guard, const struct snapshot_node *node,
         bool failed = cau_service_newly_failed(&guard->rows[i], &history) ||
                       capabilities_fence_failed(guard, index_of(guard, node), &services->list[i]);
         /* While the node is out, it is no news that its instances are missing. */
-        bool lacks = guard_is_in_service(node) ? recovery.lacks_instances || recovery.lacks_replicas
-                                               : recovery.down;
+        bool lacks_replicas = recovery.lacks_replicas && !awaits_only_lift(guard, node, i);
+        bool lacks =
+            guard_is_in_service(node) ? recovery.lacks_instances || lacks_replicas : recovery.down;
         if (!failed && !lacks) {
             continue;
         }

@@ -53,6 +53,7 @@ is_placed 'db*n2'
 cib_lacks 'caucus-ban-\|caucus-back-'
 report_is 'any(.Services[]; .Unexpected) | not'
 expect_match "$tmp"/runs/*/journal.ndjson '"Ban"'
+expect_no_match "$tmp/log" 'note: .*banned' # that is routine
 
 echo "a replica that was behind before the run keeps its ban, and the run says so first"
 pair Stateful
