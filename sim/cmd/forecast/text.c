@@ -498,7 +498,7 @@ void forecast_output_assumptions(struct output *out, const struct scenario *scen
         output_field(out, "Assumed", "fencing always works, since the scenario has no fence_needs");
     }
     output_field(out, "Ignored",
-                 ignored.size > 0 ? "%s (set in the cluster, but not simulated)" : "%s",
+                 ignored.size > 0 ? "%s (settings of the cluster that are not simulated)" : "%s",
                  ignored.data);
     const struct cau_options *options = &scenario->options;
     struct cau_window first;
