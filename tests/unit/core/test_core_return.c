@@ -92,6 +92,7 @@ static void stop_leaves_node_unchecked_for_other_replica(void)
     p.request = (struct cau_request){1, CAU_REQUEST_STOP};
     run_for(130000);
     CU_ASSERT(logged("release0 0:PartiallyFailed,Unchecked "));
+    CU_ASSERT(ends_as(CAU_STATUS_CANCELED, CAU_WHY_STOP_REQUESTED, 0));
 }
 
 /* SPEC 9.4 */
