@@ -227,6 +227,16 @@ void snapshot_done(struct snapshot *snapshot)
     *snapshot = (struct snapshot){0};
 }
 
+bool snapshot_lags_behind_corosync(const struct snapshot *snapshot)
+{
+    uint32_t members = 0;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct cau_node_facts *facts = &snapshot->nodes[i].facts;
+        members += facts->member && facts->kind == CAU_KIND_MEMBER;
+    }
+    return members > snapshot->votes.members;
+}
+
 bool snapshot_lacks_qdevice(const struct snapshot *snapshot, const struct snapshot_node *node)
 {
     return snapshot->has_qdevice && node->facts.member && node->facts.kind == CAU_KIND_MEMBER &&

@@ -107,6 +107,9 @@ int snapshot_read_look(struct snapshot *ret, const struct wire_look *look, enum 
 /* The node of that name, or NULL. */
 struct snapshot_node *snapshot_find_node(const struct snapshot *snapshot, const char *name);
 
+/* Returns whether the CIB still lists a member that Corosync has lost. */
+bool snapshot_lags_behind_corosync(const struct snapshot *snapshot);
+
 /* Is it a member of a live cluster whose QDevice does not vote for it? */
 bool snapshot_lacks_qdevice(const struct snapshot *snapshot, const struct snapshot_node *node);
 

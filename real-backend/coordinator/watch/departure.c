@@ -26,17 +26,6 @@ static unsigned long find_dc(const struct snapshot *snapshot)
     return 0;
 }
 
-/* Returns whether the CIB still lists a member that Corosync has lost. */
-static bool lags_behind_corosync(const struct snapshot *snapshot)
-{
-    uint32_t members = 0;
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        const struct cau_node_facts *facts = &snapshot->nodes[i].facts;
-        members += facts->member && facts->kind == CAU_KIND_MEMBER;
-    }
-    return members > snapshot->votes.members;
-}
-
 static void judge_exit(struct departure *departure, const struct snapshot *snapshot,
                        const struct snapshot_node *node)
 {
@@ -84,7 +73,7 @@ void departure_on_snapshot(struct departure *departure, const struct snapshot *s
 {
     departure->pending = node->rejoining && !node->expected_down && !departure->absent;
     if (node->facts.member && node->facts.clean) {
-        departure->dc = lags_behind_corosync(snapshot) ? departure->dc : find_dc(snapshot);
+        departure->dc = snapshot_lags_behind_corosync(snapshot) ? departure->dc : find_dc(snapshot);
         departure->announced = node->shutting_down;
         departure->absent = false;
         departure->witnessed = departure->witnessed && !reachable;

@@ -140,7 +140,20 @@ static void test_copy_that_is_held_back(void)
     CU_ASSERT_EQUAL(guard.notes[0].deleted, 0);
 }
 
+/* [SPEC 9.24] */
+static void test_primary_may_be_lost_while_the_cib_lags(void)
+{
+    static const char *const roles = DB(PRIMARY("n1") REPLICA("n2"));
+    load((struct cluster){.now = roles, .planned = roles});
+    snapshot.observer.quorate = true;
+    snapshot.votes.members = snapshot.node_count;
+    CU_ASSERT_FALSE(first_copy().will_be_demoted);
+    snapshot.votes.members--;
+    CU_ASSERT(first_copy().will_be_demoted);
+}
+
 static const struct unit_test tests[] = {
+    {"a primary may be lost while the CIB lags", test_primary_may_be_lost_while_the_cib_lags},
     {"a copy that is held back", test_copy_that_is_held_back},
     {"last instances", test_last_instances},
     {"promotions", test_promotions},
