@@ -3,7 +3,7 @@
 # Sources are found by pattern, so that a new file needs no line here. Which folder may include which is
 # kept by the test tidy.arrows (tests/tidy/arrows.txt), not by link lines.
 cmake_minimum_required(VERSION 4.4)
-project(caucus VERSION 0.7.0 LANGUAGES C
+project(caucus VERSION 0.8.0 LANGUAGES C
         DESCRIPTION "Cluster-Aware Updating for Linux clusters, simulated first")
 
 # A helper for another architecture may come from the distribution's older cross compiler, so its code must suit GCC 12.

@@ -1,6 +1,6 @@
 # Caucus without SimGrid's engine. core/manual/BUILDING.md says how to build it.
 Name:           caucus
-Version:        0.7.0
+Version:        0.8.0
 Release:        1%{?dist}
 Summary:        Cluster-Aware Updating for Linux clusters, simulated first
 License:        GPL-3.0-or-later
