@@ -41,6 +41,16 @@ static bool is_primary(const struct cau_copy *copy)
     return (copy->instance & CAU_INSTANCE_PROMOTED) || copy->failed_as_primary;
 }
 
+static bool is_behind(const struct cau_copy *copy)
+{
+    return (copy->instance & CAU_INSTANCE_BEHIND) || copy->in_sync == CAU_FACT_BAD;
+}
+
+static bool is_measured_behind(const struct cau_copy *copy)
+{
+    return is_behind(copy) && !(copy->instance & CAU_INSTANCE_UNANSWERED);
+}
+
 static bool is_protected(const struct cau_service *service)
 {
     return service->serves && service->configured > 1 && service->protection != 0;
@@ -60,6 +70,24 @@ static struct primaries count_primaries(const struct cau_copies *copies)
     return primaries;
 }
 
+/* Returns whether a replica could be promoted although another one has writes that it lacks. All
+ * replicas look behind once their primary has crashed, so one of them must be in sync. */
+static bool lags_behind_replica(const struct cau_copies *copies, const struct cau_copy *copy)
+{
+    if (!has_protection(copies, CAU_PROTECT_BAN) || copy->rank == 0 || is_primary(copy) ||
+        !is_measured_behind(copy) || count_primaries(copies).staying == 0) {
+        return false;
+    }
+    for (uint32_t i = 0; i < copies->count; i++) {
+        const struct cau_copy *other = &copies->list[i];
+        if (other->online && is_running(other) && !is_primary(other) &&
+            other->in_sync == CAU_FACT_GOOD && !is_behind(other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint32_t index,
                          bool arrives)
 {
@@ -72,9 +100,12 @@ bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint
     if (index == drained) {
         return is_running(copy) || copy->is_dormant;
     }
+    if (is_running(copy)) {
+        return lags_behind_replica(copies, copy);
+    }
     /* Once the only running copy has stopped, any other that starts would be promoted. */
     bool stops_last = is_primary(&copies->list[drained]) && copies->service->now.running == 1;
-    return !is_running(copy) && (arrives || (stops_last && copy->is_dormant));
+    return arrives || (stops_last && copy->is_dormant);
 }
 
 /* Returns whether a node that is gone may have had the last primary. That is open only for a
@@ -117,16 +148,6 @@ static bool has_skipped_writes(const struct survey *survey, const struct cau_cop
 {
     return has_protection(survey->copies, CAU_PROTECT_REBUILD) && cau_ban_is_in_force(copy->ban) &&
            copy->primary_changed;
-}
-
-static bool is_behind(const struct cau_copy *copy)
-{
-    return (copy->instance & CAU_INSTANCE_BEHIND) || copy->in_sync == CAU_FACT_BAD;
-}
-
-static bool is_measured_behind(const struct cau_copy *copy)
-{
-    return is_behind(copy) && !(copy->instance & CAU_INSTANCE_UNANSWERED);
 }
 
 /* A ban of the instance stops the copy again, even if its start was already under way. */
@@ -184,6 +205,9 @@ static enum cau_copy_state state_of_replica(const struct survey *survey,
                                             const struct cau_copy *copy)
 {
     bool has_primary = survey->primaries.online > 0;
+    if (lags_behind_replica(survey->copies, copy)) {
+        return CAU_COPY_OUTDATED;
+    }
     if (record->state == CAU_COPY_CURRENT || is_in_sync(survey, record, copy)) {
         return CAU_COPY_CURRENT; /* every replica looks disconnected while its primary stops */
     }

@@ -7,7 +7,7 @@
  *     any state    -> CURRENT      it is a primary, or there is evidence that it is in sync
  *     CURRENT      -> INTERRUPTED  it stops
  *     INTERRUPTED  -> OUTDATED     another copy is the primary
- *     any state    -> OUTDATED     a drain has banned it
+ *     any state    -> OUTDATED     a drain has banned it, or it lags behind another replica
  *
  * A backend describes the copies, passes the records on as facts, and writes what CAU_ACT_SUSPEND
  * and CAU_ACT_BAN ask for. */

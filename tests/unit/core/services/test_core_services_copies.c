@@ -103,6 +103,22 @@ static void a_drain_bans_replicas(void)
     CU_ASSERT_FALSE(drain_bans(FOLLOWS, LEADS, 0));
 }
 
+static void a_replica_that_lags_behind_another_is_banned(void)
+{
+    const struct cau_copy scored = UP(.instance = LAGGING, .in_sync = CAU_FACT_BAD, .rank = 1);
+    set_up(AGENT("redis"));
+    CU_ASSERT_EQUAL(see(scored, LEADS), CAU_BAN_NONE);             /* no other could take over */
+    CU_ASSERT_EQUAL(see_three(scored, LEADS, LAGS), CAU_BAN_NONE); /* the primary may be dead */
+    CU_ASSERT_EQUAL(see_three(scored, UNFENCED, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_three(LAGS, LEADS, FOLLOWS), CAU_BAN_NONE); /* it has no score */
+    const struct cau_copies copies = describe(scored, LEADS, FOLLOWS);
+    CU_ASSERT_TRUE(cau_drain_bans_copy(&copies, 1, 0, true));
+    CU_ASSERT_TRUE(cau_drain_bans_copy(&copies, 2, 0, true));
+    CU_ASSERT_EQUAL(see_three(scored, LEADS, FOLLOWS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see_three(scored, LEADS, DRAINED), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see_three(FOLLOWS, LEADS, DRAINED), CAU_BAN_NONE);
+}
+
 static void only_evidence_lifts_a_ban(void)
 {
     drain_replica(AGENT("redis"));
@@ -343,6 +359,7 @@ static void a_ban_is_written_before_another_is_lifted(void)
 
 static const struct unit_test tests[] = {
     {"a drain bans replicas", a_drain_bans_replicas},
+    {"a replica that lags behind another is banned", a_replica_that_lags_behind_another_is_banned},
     {"only evidence lifts a ban", only_evidence_lifts_a_ban},
     {"a score counts after a monitor interval", a_score_counts_after_a_monitor_interval},
     {"a former primary is banned for its successor", a_former_primary_is_banned_for_its_successor},
