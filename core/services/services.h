@@ -148,7 +148,7 @@ struct cau_drain {
     struct cau_budget budget;
     struct cau_handover handover;
     /* Filled by cau_drain_add_instance(): */
-    bool any_scored, any_in_sync, any_banned, promotes_lagging;
+    bool any_scored, any_in_sync, any_lagging, any_banned, promotes_lagging;
     struct cau_counts after;
 };
 

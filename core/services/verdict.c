@@ -1,4 +1,5 @@
 /* Decides whether a node may be drained [SPEC 9.1, 9.2]. */
+#include "core/services/agents.h"
 #include "core/services/services.h"
 
 #include <assert.h>
@@ -13,16 +14,19 @@ void cau_drain_add_instance(struct cau_drain *drain, uint8_t instance, bool prom
     drain->any_scored |= (instance & CAU_INSTANCE_SCORED) != 0;
     drain->any_banned |= (instance & CAU_INSTANCE_BANNED) != 0;
     drain->any_in_sync |= !lagging;
+    drain->any_lagging |= lagging;
     drain->promotes_lagging |= promoted && lagging;
 }
 
 /* Could the drain have an outdated copy promoted? One that is about to start has no score yet, so
- * the scheduler's answer does not show that it may win. */
+ * the scheduler's answer does not show that it may win. Under some agents, any promotion also makes
+ * the replicas that lag skip writes. */
 static bool risks_writes(const struct cau_service *service, const struct cau_drain *drain)
 {
     bool moves_primary = (drain->budget.own & CAU_INSTANCE_PROMOTED) && service->promotable;
+    bool skips_writes = (service->protection & CAU_PROTECT_REBUILD) && drain->any_lagging;
     return drain->promotes_lagging ||
-           (moves_primary && service->planned.running > service->now.running);
+           (moves_primary && (skips_writes || service->planned.running > service->now.running));
 }
 
 /* An agent may score a lagging replica only once the primary is gone. */

@@ -1,4 +1,5 @@
 /* The rules in core/services, one row for each case [SPEC 9.1, 9.2, 9.3, 9.4, 9.5, 9.7]. */
+#include "core/services/agents.h"
 #include "core/services/hosts.h"
 #include "tests/lib/unit.h"
 
@@ -62,6 +63,7 @@ static void test_states(void)
 #define WOULD_STOP CAU_WHY_SERVICE_WOULD_STOP
 #define NO_REPLICA CAU_WHY_NOTHING_TO_PROMOTE
 #define BEHIND     CAU_WHY_REPLICA_BEHIND
+#define MYSQL      DB(3, 1, 3), .protection = CAU_PROTECT_REBUILD
 
 static void test_objections(void)
 {
@@ -84,6 +86,8 @@ static void test_objections(void)
         {"fixed", {WEB(1), .may_stop = true}, .fixed = true, .why = CAU_WHY_ROLE_FIXED},
         {"follows an election", {WEB(1)}, .electing = true, .why = ALLOWED},
         {"switchover", {DB(3, 1, 2)}, GOOD, LAGGING, .why = ALLOWED},
+        {"skipped writes", {MYSQL}, GOOD, LAGGING, .own = PRIMARY, .why = BEHIND},
+        {"none skipped", {MYSQL}, GOOD, GOOD, .own = PRIMARY, .why = ALLOWED},
         {"lagging successor", {DB(3, 1, 2)}, LAGGING, GOOD, .why = BEHIND},
         {"also if it may stop", {DB(2, 1, 1), .may_stop = true}, LAGGING, .why = BEHIND},
         {"a copy starts", {DB(2, 1, 2), .planned.running = 3}, GOOD, .own = PRIMARY, .why = BEHIND},
