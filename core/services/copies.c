@@ -22,7 +22,7 @@ struct survey {
     const struct cau_copies *copies;
     struct primaries primaries;
     uint32_t witness_rank; /* 1 + the best rank of the running, current replicas; 0: none runs */
-    bool has_rival;        /* a node in service has a copy that is not outdated, running or not */
+    bool has_rival;        /* a copy that is not outdated runs, or may start */
     cau_msec now;
 };
 
@@ -388,12 +388,13 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copies 
     struct survey survey = {.copies = copies, .primaries = count_primaries(copies), .now = now};
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];
+        bool may_run = copy->in_service && !copy->is_excluded;
         if (records[i].state == CAU_COPY_CURRENT && is_running(copy) && !is_primary(copy) &&
-            copy->in_service && copy->rank >= survey.witness_rank) {
+            may_run && copy->rank >= survey.witness_rank) {
             survey.witness_rank = copy->rank + 1;
         }
-        survey.has_rival |= copy->in_service && (records[i].state == CAU_COPY_CURRENT ||
-                                                 records[i].state == CAU_COPY_INTERRUPTED);
+        survey.has_rival |= may_run && (records[i].state == CAU_COPY_CURRENT ||
+                                        records[i].state == CAU_COPY_INTERRUPTED);
     }
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];
