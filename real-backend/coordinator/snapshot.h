@@ -42,6 +42,7 @@ struct snapshot_node {
     cau_msec last_action_at;    /* its newest start, stop or probe, by its own clock; or 0 */
     bool unclean;               /* the scheduler wants it fenced */
     bool fencing_pending;       /* by the fencer's history */
+    bool in_corosync;           /* by its membership, which can be newer than the CIB */
     bool qdevice_votes;         /* its QDevice daemon is alive and casts its vote */
     bool unlisted;              /* a member that Corosync's nodelist lacks: it has no votes */
 

@@ -230,7 +230,7 @@ static const struct snapshot_node *read_nodelist(struct snapshot *snapshot, cons
             }
         }
         if (voter) {
-            present_votes(quorum, id, &votes);
+            node->in_corosync = present_votes(quorum, id, &votes);
             node->qdevice_votes = has_qdevice_vote(quorum, id);
         }
         node->facts.votes = (uint16_t)votes;

@@ -139,7 +139,8 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
     }
     if (copy.instance & CAU_INSTANCE_PROMOTED) {
         /* A lost DC stays in the CIB until the next is elected, which can wait for a start. */
-        bool may_be_lost = snapshot->observer.quorate && snapshot_lags_behind_corosync(snapshot);
+        bool may_be_lost = snapshot->observer.quorate && snapshot_lags_behind_corosync(snapshot) &&
+                           !host->in_corosync;
         copy.will_be_demoted = may_be_lost || next == NULL || next->role != SERVICE_PROMOTED;
         copy.strands_follower = strands_follower(guard, index);
     }

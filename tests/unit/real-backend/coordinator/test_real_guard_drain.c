@@ -150,6 +150,8 @@ static void test_primary_may_be_lost_while_the_cib_lags(void)
     CU_ASSERT_FALSE(first_copy().will_be_demoted);
     snapshot.votes.members--;
     CU_ASSERT(first_copy().will_be_demoted);
+    snapshot.nodes[0].in_corosync = true; /* another node is lost */
+    CU_ASSERT_FALSE(first_copy().will_be_demoted);
 }
 
 static const struct unit_test tests[] = {

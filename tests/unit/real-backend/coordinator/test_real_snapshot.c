@@ -242,6 +242,7 @@ static void test_votes(void)
     CU_ASSERT_EQUAL(snapshot.votes.expected, 7);
     CU_ASSERT_EQUAL(snapshot.votes.needed, 4);
     CU_ASSERT_EQUAL(snapshot.votes.witness, 2);
+    CU_ASSERT(snapshot.nodes[0].in_corosync && !snapshot.nodes[1].in_corosync);
     CU_ASSERT(snapshot.votes.two_node && snapshot.votes.auto_tie_breaker);
     CU_ASSERT(snapshot.votes.last_man_standing && snapshot.votes.allow_downscale);
     free(nodelist);
