@@ -372,6 +372,8 @@ static uint32_t add_successor(struct scenario *s, const struct placed *p, uint32
     }
     struct scenario_coordinator *c = add_coordinator(s, p, start);
     c->options = old->options;
+    /* It starts even if an automatic rollback has never begun, so it is a person's. */
+    c->options.policy.auto_rollback &= !c->options.policy.rollback;
     if (p->successor == SUCCESSOR_JOURNAL && old->node == CAU_NO_NODE && old->start < p->at &&
         !is_resumed(s, before)) {
         c->resumes = true;
