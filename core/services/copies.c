@@ -74,7 +74,8 @@ static struct primaries count_primaries(const struct cau_copies *copies)
  * replicas look behind once their primary has crashed, so one of them must be in sync. */
 static bool lags_behind_replica(const struct cau_copies *copies, const struct cau_copy *copy)
 {
-    if (!has_protection(copies, CAU_PROTECT_BAN) || copy->rank == 0 || is_primary(copy) ||
+    bool may_win = copy->rank > 0 || has_protection(copies, CAU_PROTECT_ELECTION);
+    if (!has_protection(copies, CAU_PROTECT_BAN) || !may_win || is_primary(copy) ||
         !is_measured_behind(copy) || count_primaries(copies).staying == 0) {
         return false;
     }

@@ -15,6 +15,7 @@
 # cleanup            The former primary catches up on its preferred node, and an administrator clears an old fail count.
 # move-catch-up      An administrator moves the primary to the replica that catches up.
 # move-installing    An administrator moves the primary to the third copy while the replica's node installs.
+# third-lags         The primary loses power while the replica's node installs, and the third copy has lagged since before.
 # takeover           The primary loses power when the banned copy has just caught up, and is ahead of the third copy.
 #                    The database must return without its primary.
 # gone               The primary's node stays off. The command that `caucus status` prints must bring the database back,
@@ -46,7 +47,7 @@ mysql) software=mariadb ;;
 mariadb | galera) software=mariadb schedule='installing restarting' ;;
 paf) software=postgres row=postgres options=(--stop-cluster-stack Always) ;;
 mysql-three) software=mariadb row=mysql copies=3 schedule=move-installing ;;
-mariadb-three) software=mariadb row=mariadb copies=3 schedule=takeover ;;
+mariadb-three) software=mariadb row=mariadb copies=3 schedule='third-lags takeover' ;;
 paf-three) software=postgres row=postgres-sync schedule=takeover ;;
 *) fail "there is no row '$row'; see the top of this file" ;;
 esac
@@ -157,6 +158,19 @@ case_move_installing() {
     begin_update no-restart
     move_primary "$third"
     await 120 primary_is "$third" || give_up "the primary does not move"
+    await_run
+    check_outcome
+}
+
+case_third_lags() {
+    impair block "$third"
+    await_writes 5
+    begin_update no-restart
+    replica=$third is_banned || add_problem "the lagging copy is not banned"
+    require_replica_out
+    crash_primary
+    repair
+    restart_primary
     await_run
     check_outcome
 }

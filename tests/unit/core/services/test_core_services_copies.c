@@ -117,6 +117,8 @@ static void a_replica_that_lags_behind_another_is_banned(void)
     CU_ASSERT_EQUAL(see_three(scored, LEADS, FOLLOWS), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see_three(scored, LEADS, DRAINED), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see_three(FOLLOWS, LEADS, DRAINED), CAU_BAN_NONE);
+    set_up(AGENT("mariadb")); /* it gives scores only in an election */
+    CU_ASSERT_EQUAL(see_three(LAGS, LEADS, FOLLOWS), CAU_BAN_PROMOTION);
 }
 
 static void only_evidence_lifts_a_ban(void)
