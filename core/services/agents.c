@@ -104,6 +104,7 @@ uint16_t cau_protection_of(const struct cau_replication_setup *setup)
                   (setup->in_bundle ? CAU_PROTECT_STOP | CAU_PROTECT_BUNDLE : 0) |
                   (cau_agent_has(agents, CAU_AGENT_COMPARES_COPIES) ? CAU_PROTECT_ELECTION : 0) |
                   (cau_agent_has(agents, CAU_AGENT_VETOES_PROMOTION) ? CAU_PROTECT_VETO : 0) |
+                  (cau_agent_has(agents, CAU_AGENT_LIMITS_LAG) ? CAU_PROTECT_LAG_LIMIT : 0) |
                   (cau_agent_has(agents, CAU_AGENT_ELECTS_ITSELF) ? CAU_PROTECT_STOP_UNFENCED : 0));
 }
 

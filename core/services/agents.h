@@ -65,6 +65,8 @@ enum cau_agent_trait {
     CAU_AGENT_ELECTS_ITSELF = 1 << 24,
     /* It elects at the promotion, so with three copies a ban ends when the primary is lost. */
     CAU_AGENT_VETOES_PROMOTION = 1 << 25,
+    /* A failover skips a replica that lags too far, so one that keeps running gets no ban. */
+    CAU_AGENT_LIMITS_LAG = 1 << 26,
 };
 
 /* How the outdated copies of a service are kept from replacing its primary, as a set of bits
@@ -79,6 +81,7 @@ enum cau_protection {
     CAU_PROTECT_SCORE = 1 << 6,         /* a measurement lifts no ban before the score is fresh */
     CAU_PROTECT_STORAGE = 1 << 7,       /* CAU_EVIDENCE_STORAGE */
     CAU_PROTECT_VETO = 1 << 8,          /* CAU_AGENT_VETOES_PROMOTION */
+    CAU_PROTECT_LAG_LIMIT = 1 << 9,     /* CAU_AGENT_LIMITS_LAG */
 };
 
 /* What the configuration says about a promotable service. */

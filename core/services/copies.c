@@ -46,11 +46,6 @@ static bool is_behind(const struct cau_copy *copy)
     return (copy->instance & CAU_INSTANCE_BEHIND) || copy->in_sync == CAU_FACT_BAD;
 }
 
-static bool is_measured_behind(const struct cau_copy *copy)
-{
-    return is_behind(copy) && !(copy->instance & CAU_INSTANCE_UNANSWERED);
-}
-
 static bool is_protected(const struct cau_service *service)
 {
     return service->serves && service->configured > 1 && service->protection != 0;
@@ -70,23 +65,27 @@ static struct primaries count_primaries(const struct cau_copies *copies)
     return primaries;
 }
 
-/* Returns whether a replica could be promoted although another one has writes that it lacks. All
- * replicas look behind once their primary has crashed, so one of them must be in sync. */
-static bool lags_behind_replica(const struct cau_copies *copies, const struct cau_copy *copy)
+/* An agent that holds an election may give no score before that. */
+static bool is_eligible_replica(const struct cau_copies *copies, const struct cau_copy *copy)
 {
-    bool may_win = copy->rank > 0 || has_protection(copies, CAU_PROTECT_ELECTION);
-    if (!has_protection(copies, CAU_PROTECT_BAN) || !may_win || is_primary(copy) ||
-        !is_measured_behind(copy) || count_primaries(copies).staying == 0) {
-        return false;
-    }
+    return copy->online && is_running(copy) && !is_primary(copy) && copy->ban == CAU_BAN_NONE &&
+           !copy->is_excluded && !copy->is_replica_only &&
+           (copy->rank > 0 || has_protection(copies, CAU_PROTECT_ELECTION));
+}
+
+/* Returns whether a replica lags behind another, and could be the first choice after the drain. */
+static bool could_win_lagging(const struct cau_copies *copies, uint32_t drained,
+                              const struct cau_copy *copy)
+{
+    bool has_better = false, is_outranked = false;
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *other = &copies->list[i];
-        if (other->online && is_running(other) && !is_primary(other) &&
-            other->in_sync == CAU_FACT_GOOD && !is_behind(other)) {
-            return true;
-        }
+        bool is_better = is_eligible_replica(copies, other) && other->in_sync == CAU_FACT_GOOD &&
+                         !is_behind(other);
+        has_better |= is_better;
+        is_outranked |= is_better && i != drained && other->rank >= copy->rank;
     }
-    return false;
+    return is_eligible_replica(copies, copy) && is_behind(copy) && has_better && !is_outranked;
 }
 
 bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint32_t index,
@@ -102,7 +101,8 @@ bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint
         return is_running(copy) || copy->is_dormant;
     }
     if (is_running(copy)) {
-        return lags_behind_replica(copies, copy);
+        return !has_protection(copies, CAU_PROTECT_LAG_LIMIT) &&
+               is_running(&copies->list[drained]) && could_win_lagging(copies, drained, copy);
     }
     /* Once the only running copy has stopped, any other that starts would be promoted. */
     bool stops_last = is_primary(&copies->list[drained]) && copies->service->now.running == 1;
@@ -151,6 +151,11 @@ static bool has_skipped_writes(const struct survey *survey, const struct cau_cop
            copy->primary_changed;
 }
 
+static bool is_measured_behind(const struct cau_copy *copy)
+{
+    return is_behind(copy) && !(copy->instance & CAU_INSTANCE_UNANSWERED);
+}
+
 /* A ban of the instance stops the copy again, even if its start was already under way. */
 static bool can_catch_up(const struct survey *survey, const struct cau_copy_record *record,
                          const struct cau_copy *copy)
@@ -161,12 +166,13 @@ static bool can_catch_up(const struct survey *survey, const struct cau_copy_reco
 }
 
 /* Without a measurement, the agent's score is the evidence. That can date from before the copy's
- * stop until its monitor has run. */
+ * stop until its monitor has run. A measurement is enough for a copy that has missed no write. */
 static bool is_in_sync(const struct survey *survey, const struct cau_copy_record *record,
                        const struct cau_copy *copy)
 {
     bool needs_score =
-        copy->in_sync != CAU_FACT_GOOD || has_protection(survey->copies, CAU_PROTECT_SCORE);
+        copy->in_sync != CAU_FACT_GOOD || (has_protection(survey->copies, CAU_PROTECT_SCORE) &&
+                                           record->state != CAU_COPY_INTERRUPTED);
     return can_catch_up(survey, record, copy) && !is_behind(copy) &&
            (!needs_score || survey->now >= record->score_fresh_at);
 }
@@ -206,9 +212,6 @@ static enum cau_copy_state state_of_replica(const struct survey *survey,
                                             const struct cau_copy *copy)
 {
     bool has_primary = survey->primaries.online > 0;
-    if (lags_behind_replica(survey->copies, copy)) {
-        return CAU_COPY_OUTDATED;
-    }
     if (record->state == CAU_COPY_CURRENT || is_in_sync(survey, record, copy)) {
         return CAU_COPY_CURRENT; /* every replica looks disconnected while its primary stops */
     }
@@ -264,10 +267,12 @@ static enum cau_copy_state state_of_stopped(const struct survey *survey,
     return successors > 0 || record->was_behind ? CAU_COPY_OUTDATED : CAU_COPY_INTERRUPTED;
 }
 
-/* A ban that is only waiting to be lifted does not outdate its copy again. */
+/* A ban that is only waiting to be lifted does not outdate its copy again. A drain's new ban of a
+ * lagging replica does. */
 static void adopt_ban(struct cau_copy_record *record, const struct cau_copy *copy)
 {
-    bool is_being_lifted = record->state == CAU_COPY_CURRENT && !copy->suspended &&
+    bool is_new = !record->ban_is_due && is_behind(copy) && !is_primary(copy);
+    bool is_being_lifted = record->state == CAU_COPY_CURRENT && !is_new && !copy->suspended &&
                            (is_running(copy) || is_primary(copy));
     if (cau_ban_is_in_force(copy->ban) && !is_being_lifted) {
         record->state = CAU_COPY_OUTDATED;

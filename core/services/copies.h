@@ -7,7 +7,7 @@
  *     any state    -> CURRENT      it is a primary, or there is evidence that it is in sync
  *     CURRENT      -> INTERRUPTED  it stops
  *     INTERRUPTED  -> OUTDATED     another copy is the primary
- *     any state    -> OUTDATED     a drain has banned it, or it lags behind another replica
+ *     any state    -> OUTDATED     a drain has banned it
  *
  * A backend describes the copies, passes the records on as facts, and writes what CAU_ACT_SUSPEND
  * and CAU_ACT_BAN ask for. */
@@ -39,6 +39,7 @@ struct cau_copy {
      * absence keeps it from running. */
     bool is_dormant;
     bool is_excluded;       /* an administrator has banned the service from its node */
+    bool is_replica_only;   /* or only its promotion */
     uint8_t hold;           /* enum cau_hold, from the drain's note, while it is suspended */
     bool is_planned;        /* the scheduler places an instance on its node */
     bool will_be_demoted;   /* it is promoted, but the scheduler is about to end that */

@@ -67,8 +67,10 @@ void ban_writes_add_drain(struct ban_writes *writes, const struct guard *guard, 
         for (uint32_t k = 0; list != NULL && k < snapshot->node_count; k++) {
             const struct snapshot_node *host = &snapshot->nodes[k];
             bool arrives = then != NULL && service_instance_on(then, host->name) != NULL;
-            bool runs = (list[k].instance & CAU_INSTANCE_RUNNING) != 0;
-            const struct ban wanted = {.kind = CAU_BAN_PROMOTION, .outdated_at = runs ? now : 0};
+            bool is_current = (list[k].instance & CAU_INSTANCE_RUNNING) &&
+                              !(list[k].instance & CAU_INSTANCE_BEHIND);
+            const struct ban wanted = {.kind = CAU_BAN_PROMOTION,
+                                       .outdated_at = is_current ? now : 0};
             if (cau_drain_bans_copy(&copies, node, k, arrives)) {
                 add_ban(writes, guard, &wanted, service, host);
             }

@@ -118,6 +118,10 @@ bool snapshot_lacks_qdevice(const struct snapshot *snapshot, const struct snapsh
 bool snapshot_is_banned(const struct snapshot *snapshot, const struct service *service,
                         const char *node);
 
+/* The same for a constraint that bans only its promotion. */
+bool snapshot_forbids_promotion(const struct snapshot *snapshot, const struct service *service,
+                                const char *node);
+
 /* Where crm_simulate's XML says that everything is in the end: only roles and services are filled
  * in. Returns as snapshot_read does; snapshot_done is due. */
 int snapshot_then(struct snapshot *ret, const char *simulate_xml);

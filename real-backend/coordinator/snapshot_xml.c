@@ -387,17 +387,31 @@ static bool any_action(const xmlNode *simulate)
 
 /* ---- health ---- */
 
-bool snapshot_is_banned(const struct snapshot *snapshot, const struct service *service,
-                        const char *node)
+/* `role` is NULL for a ban of all roles. */
+static bool has_ban(const struct snapshot *snapshot, const struct service *service,
+                    const char *node, const char *role)
 {
     CIB_EACH(ban, snapshot->cib.constraints)
     {
-        if (cib_is_ban(ban) && ban->role == NULL && streq(ban->node, node) &&
-            service_is_named(service, ban->resource) && !ban_is_ours(ban->id)) {
+        if (cib_is_ban(ban) && streq(wire_text(ban->role), wire_text(role)) &&
+            streq(ban->node, node) && service_is_named(service, ban->resource) &&
+            !ban_is_ours(ban->id)) {
             return true;
         }
     }
     return false;
+}
+
+bool snapshot_is_banned(const struct snapshot *snapshot, const struct service *service,
+                        const char *node)
+{
+    return has_ban(snapshot, service, node, NULL);
+}
+
+bool snapshot_forbids_promotion(const struct snapshot *snapshot, const struct service *service,
+                                const char *node)
+{
+    return has_ban(snapshot, service, node, "Promoted");
 }
 
 /* Adds a resource to `unwell` unless it is healthy; as NAME@NODE where a failure has stopped it. */

@@ -327,7 +327,8 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
     service->id = cau_service_id(service->name);
     service->promotable = first->promotable;
     service->waits_for_copies = cau_agent_has(first->agent, CAU_AGENT_WAITS_FOR_COPIES);
-    const struct cau_replication_setup setup = {.agents = first->agent,
+    const char *agents = scenario->patroni.given ? "Patroni" : first->agent;
+    const struct cau_replication_setup setup = {.agents = agents,
                                                 .stateless = first->stateless,
                                                 .several_primaries = service->promoted_count > 1,
                                                 .outranks_primary = first->outranks_primary};

@@ -37,7 +37,7 @@ static void add_ban(struct cau_items *items, const struct cau_banned_copy *ban)
                           : ban->has_primary   ? CAU_ITEM_BAN_LEFT
                                                : CAU_ITEM_COPY_BANNED;
     CAU_ADD(items, *ban->constraint != '\0' ? id : CAU_ITEM_COPY_OUTDATED, .node = ban->node,
-            .service = ban->service, .detail = ban->since != 0 ? since : "it stopped");
+            .service = ban->service, .detail = ban->since != 0 ? since : "it fell behind");
 }
 
 void cau_items_add_state(struct cau_items *items, const struct cau_standing *standing)

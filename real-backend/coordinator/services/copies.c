@@ -123,6 +123,7 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
     copy.drained = copy.suspended && !host->undrained;
     copy.is_dormant = copy.instance == 0 && is_dormant(snapshot, service, host);
     copy.is_excluded = snapshot_is_banned(snapshot, service, host->name);
+    copy.is_replica_only = snapshot_forbids_promotion(snapshot, service, host->name);
     copy.hold = (uint8_t)(copy.suspended ? read_hold(service, host) : CAU_HOLD_NONE);
     /* Pacemaker also lists an instance as promoted if its promotion has failed, or if a probe has
      * found the remains of a crashed primary, as that of PAF does. Neither has taken writes. */

@@ -189,6 +189,7 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t observer, uin
         .drained = suspended && !n->maintenance,
         .is_dormant = r->counted == 0 && (suspended ? r->ran_at_drain : is_prevented),
         .is_excluded = sim_is_banned(w, s->service, node),
+        .is_replica_only = s->score < 0,
         .hold = suspended ? r->hold : CAU_HOLD_NONE,
         .is_planned = r->node != NONE,
         .primary_changed = r->primary_changed,

@@ -103,22 +103,46 @@ static void a_drain_bans_replicas(void)
     CU_ASSERT_FALSE(drain_bans(FOLLOWS, LEADS, 0));
 }
 
-static void a_replica_that_lags_behind_another_is_banned(void)
+/* Returns whether the first copy is banned by the drain of the primary (1) or the third copy (2).
+ */
+static bool is_banned_by(uint32_t drained, struct cau_copy own, struct cau_copy third)
 {
-    const struct cau_copy scored = UP(.instance = LAGGING, .in_sync = CAU_FACT_BAD, .rank = 1);
+    const struct cau_copies copies = describe(own, LEADS, third);
+    return cau_drain_bans_copy(&copies, drained, 0, true);
+}
+
+#define LAGS_WITH(score)    UP(.instance = LAGGING, .in_sync = CAU_FACT_BAD, .rank = (score))
+#define FOLLOWS_WITH(score) UP(.instance = REPLICA, .in_sync = CAU_FACT_GOOD, .rank = (score))
+
+static void a_drain_bans_a_lagging_replica_that_could_win(void)
+{
     set_up(AGENT("redis"));
-    CU_ASSERT_EQUAL(see(scored, LEADS), CAU_BAN_NONE);             /* no other could take over */
-    CU_ASSERT_EQUAL(see_three(scored, LEADS, LAGS), CAU_BAN_NONE); /* the primary may be dead */
-    CU_ASSERT_EQUAL(see_three(scored, UNFENCED, FOLLOWS), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see_three(LAGS, LEADS, FOLLOWS), CAU_BAN_NONE); /* it has no score */
-    const struct cau_copies copies = describe(scored, LEADS, FOLLOWS);
-    CU_ASSERT_TRUE(cau_drain_bans_copy(&copies, 1, 0, true));
-    CU_ASSERT_TRUE(cau_drain_bans_copy(&copies, 2, 0, true));
-    CU_ASSERT_EQUAL(see_three(scored, LEADS, FOLLOWS), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(see_three(scored, LEADS, DRAINED), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(see_three(FOLLOWS, LEADS, DRAINED), CAU_BAN_NONE);
-    set_up(AGENT("mariadb")); /* it gives scores only in an election */
-    CU_ASSERT_EQUAL(see_three(LAGS, LEADS, FOLLOWS), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see_three(LAGS_WITH(2), LEADS, FOLLOWS_WITH(1)), CAU_BAN_NONE);
+    CU_ASSERT_TRUE(is_banned_by(1, LAGS_WITH(2), FOLLOWS_WITH(1)));
+    CU_ASSERT_FALSE(is_banned_by(1, LAGS_WITH(1), FOLLOWS_WITH(1)));
+    CU_ASSERT_TRUE(is_banned_by(2, LAGS_WITH(1), FOLLOWS_WITH(2)));
+    CU_ASSERT_FALSE(is_banned_by(2, LAGS_WITH(0), FOLLOWS_WITH(1)));
+    CU_ASSERT_FALSE(is_banned_by(2, LAGS_WITH(1), FOLLOWS_WITH(0)));
+    CU_ASSERT_FALSE(is_banned_by(2, LAGS_WITH(1), LAGS_WITH(1)));
+    CU_ASSERT_FALSE(is_banned_by(2, FOLLOWS_WITH(1), FOLLOWS_WITH(1)));
+    written = CAU_BAN_PROMOTION;
+    CU_ASSERT_EQUAL(see_three(LAGS_WITH(2), LEADS, DRAINED), CAU_BAN_PROMOTION);
+    written = CAU_BAN_WAIVED;
+    CU_ASSERT_FALSE(is_banned_by(2, LAGS_WITH(1), FOLLOWS_WITH(2)));
+    set_up(AGENT("Patroni"));
+    CU_ASSERT_FALSE(is_banned_by(2, LAGS_WITH(1), FOLLOWS_WITH(2)));
+    set_up(AGENT("mariadb"));
+    CU_ASSERT_TRUE(is_banned_by(2, LAGS_WITH(0), FOLLOWS_WITH(0)));
+    CU_ASSERT_FALSE(is_banned_by(2, UP(.instance = LAGGING, .is_replica_only = true), FOLLOWS));
+}
+
+static void a_copy_that_has_missed_nothing_needs_no_fresh_score(void)
+{
+    set_up(AGENT("mysql"));
+    see(FOLLOWS, LEADS);
+    see(STOPPED, STOPPED);
+    see(FOLLOWS, FOLLOWS);
+    CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_NONE);
 }
 
 static void only_evidence_lifts_a_ban(void)
@@ -363,7 +387,9 @@ static void a_ban_is_written_before_another_is_lifted(void)
 
 static const struct unit_test tests[] = {
     {"a drain bans replicas", a_drain_bans_replicas},
-    {"a replica that lags behind another is banned", a_replica_that_lags_behind_another_is_banned},
+    {"a drain bans a lagging replica", a_drain_bans_a_lagging_replica_that_could_win},
+    {"no score for a copy that missed nothing",
+     a_copy_that_has_missed_nothing_needs_no_fresh_score},
     {"only evidence lifts a ban", only_evidence_lifts_a_ban},
     {"a score counts after a monitor interval", a_score_counts_after_a_monitor_interval},
     {"a former primary is banned for its successor", a_former_primary_is_banned_for_its_successor},

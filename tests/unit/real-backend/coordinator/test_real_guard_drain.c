@@ -134,9 +134,12 @@ static void test_copy_that_is_held_back(void)
     cluster.out[0] = true;
     load(cluster);
     CU_ASSERT(first_copy().hold == CAU_HOLD_BESIDE_PRIMARY && first_copy().is_excluded);
-    cluster.config = NULL;
+    CU_ASSERT_FALSE(first_copy().is_replica_only);
+    cluster.config = "<constraints><rsc_location id='l' rsc='db-clone' node='n1' role='Master' "
+                     "score='-INFINITY'/></constraints>";
     load(cluster);
     CU_ASSERT(first_copy().hold == CAU_HOLD_BESIDE_PRIMARY && !first_copy().is_excluded);
+    CU_ASSERT(first_copy().is_replica_only);
     CU_ASSERT_EQUAL(guard.notes[0].deleted, 0);
 }
 
