@@ -37,21 +37,6 @@ static bool is_blame_void(const struct sim_checker *c, const struct sim_world *w
     return failed != 0;
 }
 
-static void forget_deleted_services(struct sim_checker *c, const struct sim_world *world,
-                                    uint32_t node)
-{
-    if (!is_blame_void(c, world, node) || actual_node(world, node).mark != CAU_WHY_NONE) {
-        return;
-    }
-    c->nodes[node].failed_services = 0;
-    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
-        struct known_harm *harm = &c->harms[u];
-        if (harm->node == 1 + node || (harm->undone && !harm->by_person)) {
-            harm->node = 0; /* after a rollback it names the last node that was undone */
-        }
-    }
-}
-
 static bool is_suspect_anywhere(const struct sim_checker *c, const struct sim_world *world,
                                 uint32_t update)
 {
@@ -61,6 +46,27 @@ static bool is_suspect_anywhere(const struct sim_checker *c, const struct sim_wo
         }
     }
     return false;
+}
+
+/* The node keeps a mark for what a person has undone, but not for what that rollback had to keep.
+ */
+static void forget_deleted_services(struct sim_checker *c, const struct sim_world *world,
+                                    uint32_t node)
+{
+    if (!is_blame_void(c, world, node)) {
+        return;
+    }
+    bool is_marked = actual_node(world, node).mark != CAU_WHY_NONE;
+    c->nodes[node].failed_services = is_marked ? c->nodes[node].failed_services : 0;
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        struct known_harm *harm = &c->harms[u];
+        if (is_marked && (harm->undone || is_suspect_anywhere(c, world, u))) {
+            continue;
+        }
+        if (harm->node == 1 + node || (harm->undone && !harm->by_person)) {
+            harm->node = 0; /* after a rollback it names the last node that was undone */
+        }
+    }
 }
 
 /* Notes which runs could store their marks, and which nodes are exempt from the rules about order
