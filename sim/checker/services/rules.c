@@ -389,6 +389,9 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
             if (blind || (role->elects_late && !is_declared_late(c, event->coordinator, role))) {
                 entry->before.ready = 0; /* the replicas of other nodes are not promotable */
             }
+            /* A restarted replica keeps its old score for a while, although it lags. */
+            entry->before.ready =
+                MIN(entry->before.ready, count_in_sync(world, role->service, CAU_NO_NODE));
             list_hosts(entry, world, event->node);
             entry->changed =
                 entry->before.absent || sim_world_is_banned(world, role->service, event->node);
