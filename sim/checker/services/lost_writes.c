@@ -82,8 +82,8 @@ static bool is_measured_replica(const struct sim_checker *c, uint32_t node)
 }
 
 /* Notes whether a run's standby is what keeps the node's copy from a primary's writes. That is not
- * so for a stopped copy while an administrator bans it, or while there is no primary, nor for a
- * primary whose standby ends before it has a successor. */
+ * so for a stopped copy while an administrator bans it, for a stopped or lagging one while there is
+ * no primary, nor for a primary whose standby ends before it has a successor. */
 static void note_standby(struct sim_checker *c, const struct sim_event *event)
 {
     struct judged_copy *copy = &c->judged[event->node].copy;
@@ -107,7 +107,7 @@ static void note_standby(struct sim_checker *c, const struct sim_event *event)
     if (event->kind == SIM_RESUMED && (in_sync || copy->awaits_successor)) {
         copy->drained = copy->drained_as_replica = false;
     } else {
-        copy->drained |= runs || (has_primary && may_start);
+        copy->drained |= in_sync || (has_primary && (runs || may_start));
     }
     copy->awaits_successor = event->kind == SIM_SUSPENDED && has_primary && !has_other_primary;
 }
