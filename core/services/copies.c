@@ -21,8 +21,8 @@ struct primaries {
 struct survey {
     const struct cau_copies *copies;
     struct primaries primaries;
-    uint32_t witness_rank; /* 1 + the best rank of the running, current replicas; 0: none runs */
-    bool has_rival;        /* a copy that is not outdated runs, or may start */
+    uint32_t witness_rank; /* 1 + the best rank of the current candidates; 0: none runs */
+    bool has_rival;        /* a copy that is not outdated may be promoted, running or not */
     cau_msec now;
 };
 
@@ -65,11 +65,16 @@ static struct primaries count_primaries(const struct cau_copies *copies)
     return primaries;
 }
 
-/* An agent that holds an election may give no score before that. */
-static bool is_eligible_replica(const struct cau_copies *copies, const struct cau_copy *copy)
+/* Returns whether the administrator's constraints allow its promotion. */
+static bool may_be_promoted(const struct cau_copy *copy)
 {
-    return copy->online && is_running(copy) && !is_primary(copy) && copy->ban == CAU_BAN_NONE &&
-           !copy->is_excluded && !copy->is_replica_only &&
+    return !copy->is_excluded && !copy->is_replica_only;
+}
+
+/* An agent that holds an election may give no score before that. */
+static bool is_candidate_replica(const struct cau_copies *copies, const struct cau_copy *copy)
+{
+    return copy->online && is_running(copy) && !is_primary(copy) && may_be_promoted(copy) &&
            (copy->rank > 0 || has_protection(copies, CAU_PROTECT_ELECTION));
 }
 
@@ -80,12 +85,13 @@ static bool could_win_lagging(const struct cau_copies *copies, uint32_t drained,
     bool has_better = false, is_outranked = false;
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *other = &copies->list[i];
-        bool is_better = is_eligible_replica(copies, other) && other->in_sync == CAU_FACT_GOOD &&
-                         !is_behind(other);
+        bool is_better = is_candidate_replica(copies, other) && other->ban == CAU_BAN_NONE &&
+                         other->in_sync == CAU_FACT_GOOD && !is_behind(other);
         has_better |= is_better;
         is_outranked |= is_better && i != drained && other->rank >= copy->rank;
     }
-    return is_eligible_replica(copies, copy) && is_behind(copy) && has_better && !is_outranked;
+    return is_candidate_replica(copies, copy) && copy->ban == CAU_BAN_NONE && is_behind(copy) &&
+           has_better && !is_outranked;
 }
 
 bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint32_t index,
@@ -394,13 +400,15 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copies 
     struct survey survey = {.copies = copies, .primaries = count_primaries(copies), .now = now};
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];
-        bool may_run = copy->in_service && !copy->is_excluded;
-        if (records[i].state == CAU_COPY_CURRENT && is_running(copy) && !is_primary(copy) &&
-            may_run && copy->rank >= survey.witness_rank) {
+        if (!copy->in_service || !may_be_promoted(copy)) {
+            continue;
+        }
+        if (records[i].state == CAU_COPY_CURRENT && is_candidate_replica(copies, copy) &&
+            copy->rank >= survey.witness_rank) {
             survey.witness_rank = copy->rank + 1;
         }
-        survey.has_rival |= may_run && (records[i].state == CAU_COPY_CURRENT ||
-                                        records[i].state == CAU_COPY_INTERRUPTED);
+        survey.has_rival |=
+            records[i].state == CAU_COPY_CURRENT || records[i].state == CAU_COPY_INTERRUPTED;
     }
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];

@@ -330,12 +330,15 @@ static void an_elected_copy_loses_its_ban(void)
     CU_ASSERT_EQUAL(see_three(LAGS, FOLLOWS, LEADS), CAU_BAN_PROMOTION);
     drain_replica(AGENT("pgsqlms"));
     see_three(LAGS, LEADS, FOLLOWS);
-    CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS), CAU_BAN_PROMOTION); /* it has no score */
+    CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS_WITH(5)), CAU_BAN_NONE);
     CU_ASSERT_EQUAL(see_three(LAGS, DOWN, STOPPED), CAU_BAN_NONE); /* PAF has refused the other */
     CU_ASSERT_EQUAL(see_three(LAGS, DOWN, DOWN), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(ban_after_election("redis", 6, FOLLOWS), CAU_BAN_PROMOTION);
     const struct cau_copy leaving = UP(.instance = REPLICA, .is_excluded = true);
     CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, leaving), CAU_BAN_PROMOTION);
+    const struct cau_copy delayed = UP(.instance = LAGGING, .is_replica_only = true);
+    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, delayed), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, DOWN), CAU_BAN_PROMOTION);
     /* It has beaten nobody, although the lost primary has returned without a score. */
     CU_ASSERT_EQUAL(see(UP(.instance = REPLICA, .rank = 6), UP(.instance = REPLICA)),
