@@ -69,6 +69,19 @@ static void forget_deleted_services(struct sim_checker *c, const struct sim_worl
     }
 }
 
+/* The tries that have acquitted a sound update do not count in a later incident [SPEC 10.9]. */
+static void forget_passed_tries(struct sim_checker *c, const struct sim_world *world)
+{
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        struct known_harm *harm = &c->harms[u];
+        if (harm->tries > 0 && harm->node == 0 &&
+            !scenario_update_is_bad(&c->scenario->updates[u]) &&
+            !is_suspect_anywhere(c, world, u)) {
+            harm->tries = 0;
+        }
+    }
+}
+
 /* Notes which runs could store their marks, and which nodes are exempt from the rules about order
  * and gates. */
 void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
@@ -80,6 +93,7 @@ void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         forget_deleted_services(c, world, n);
     }
+    forget_passed_tries(c, world);
     if (event->code != CAU_LOCK_CLAIMED) {
         return;
     }
