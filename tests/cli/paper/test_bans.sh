@@ -99,7 +99,9 @@ cluster 3 "$(clone db pgsqlms promotable=true)"
 add_replication
 keep_score n3 10
 return_lagging
-keep_score n3 -1 # as when its promotion has failed in favor of n1
+keep_score n3 1 # PAF sets that when it fails the promotion in favor of n1, for which this rule stands
+add_constraint "<rsc_location id='veto' rsc='db-clone'><rule id='veto-rule' role='Promoted' score='-INFINITY'>
+    <expression id='veto-score' attribute='master-db' operation='eq' value='1'/></rule></rsc_location>"
 dies n2
 await runs 'db*n1'
 kill_coordinator
