@@ -39,7 +39,7 @@ static void expect_refusal(const struct cau_option *option)
         option->name);
     struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
     expect(scenario == NULL && strstr(why, "applies only to real clusters") != NULL,
-           "a simulated run accepts this, so cluster.c must draw it:", option->name);
+           "a simulated run accepts this, so draft/policy.c must draw it:", option->name);
     scenario_free(scenario);
     free(why);
 }
@@ -89,12 +89,12 @@ static void draws_every_option(void)
             expect_refusal(option);
             continue;
         }
-        expect(drawn[i] != 0, "cluster.c never draws", option->name);
+        expect(drawn[i] != 0, "the swarm never draws", option->name);
         for (unsigned k = 0; option->type == CAU_OPTION_CHOICE && option->choices[k] != NULL; k++) {
-            expect((drawn[i] >> k & 1) != 0, "cluster.c never draws", option->choices[k]);
+            expect((drawn[i] >> k & 1) != 0, "the swarm never draws", option->choices[k]);
         }
     }
-    expect(marked, "cluster.c never draws", "updating_suspended");
+    expect(marked, "the swarm never draws", "updating_suspended");
     cau_options_done(&usual);
 }
 
