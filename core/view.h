@@ -51,7 +51,7 @@ struct cau_node_facts {
     cau_msec fenced_at; /* when the cluster last switched it off, UTC; 0 = not known to have */
     cau_msec monitor_failed_at; /* of monitor_failed, by the cluster's clock; 0 = not known */
     cau_msec failing_at;        /* likewise, of the latest failure of failing_service */
-    cau_msec ban_review_at;     /* banned_copy gets a fresh score then; 0 = none is awaited */
+    cau_msec ban_review_at;     /* a ban may change then without any event; or 0 */
     uint32_t node;              /* index in the plan */
     uint32_t roles;             /* roles active on it */
     uint32_t roles_promoted;    /* those of them in the promoted role */
@@ -67,6 +67,7 @@ struct cau_node_facts {
     uint32_t instance_lost;    /* its own instance is gone or worse than in its note */
     uint32_t service_failed;   /* since its note, has failed to start on it, or failed twice */
     uint32_t monitor_failed;   /* has failed its monitor on it once since then; the latest one */
+    uint32_t also_failed;      /* another one that has, so that two in one view both count */
     uint32_t failing_service;  /* without a note: has two failed monitors on it; the latest one */
     uint32_t migration_failed; /* has failed a live migration since its note, on any node */
     uint32_t changed_service;  /* that `change` is about */
@@ -120,7 +121,7 @@ struct cau_node_facts {
     bool fencing_failed;     /* it is not clean, and the latest attempt to fence it has failed */
     bool blocked;            /* a service has failed on it, and Pacemaker waits for a cleanup */
     bool inhibited;          /* a program on it blocks a shutdown [SPEC 2.16] */
-    uint8_t zero[5];         /* in place of padding: facts are compared as bytes */
+    uint8_t zero[1];         /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

@@ -110,6 +110,7 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, service_failed, UINT),
     PLAIN(struct cau_node_facts, monitor_failed, UINT),
     PLAIN(struct cau_node_facts, monitor_failed_at, MSEC),
+    PLAIN(struct cau_node_facts, also_failed, UINT),
     PLAIN(struct cau_node_facts, failing_service, UINT),
     PLAIN(struct cau_node_facts, failing_at, MSEC),
     PLAIN(struct cau_node_facts, still_down, BOOL),

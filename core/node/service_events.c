@@ -74,10 +74,19 @@ static bool was_observed_before(const struct cau_core *core, cau_msec failed_at)
            failed_at + cau_observation_ms(core) <= core->own_start;
 }
 
-static void count_failure(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+/* Returns whether the latest failure has hidden another that has not been counted. */
+static bool has_hidden_failure(const struct cau_node *node)
+{
+    const struct cau_node_events *seen = &node->events;
+    uint32_t service = node->facts.also_failed;
+    return service != 0 && service != seen->failed_service && service != seen->earlier_service &&
+           !seen->repeated && cau_was_worked_on(node);
+}
+
+static void count_failure(struct cau_core *core, struct cau_node *node, uint32_t service,
+                          struct cau_actions *ret)
 {
     struct cau_node_events *seen = &node->events;
-    uint32_t service = node->facts.monitor_failed;
     bool is_marked_for_it = node->facts.mark_by_monitor && node->facts.mark_service == service &&
                             cau_has_suspect_installed(node) && cau_node_was_updated(core, node);
     seen->failed_twice |= service == seen->failed_service || node->facts.failed_at_start;
@@ -135,8 +144,12 @@ void cau_service_events_advance(struct cau_core *core, struct cau_node *node,
         !cau_service_judges_failures(core, node)) {
         return;
     }
-    if (is_new_failure(core, node)) {
-        count_failure(core, node, ret);
+    bool is_new = is_new_failure(core, node);
+    if (has_hidden_failure(node)) {
+        count_failure(core, node, node->facts.also_failed, ret);
+    }
+    if (is_new && !node->events.repeated) {
+        count_failure(core, node, node->facts.monitor_failed, ret);
     }
     if (node->facts.change != CAU_WHY_NONE && !was_reported(node, &node->facts)) {
         report_change(core, node, ret);

@@ -65,7 +65,9 @@ void cau_facts_add_failure(struct cau_node_facts *facts, const struct cau_servic
     if (cau_service_keeps_failing(service, history)) {
         set_fact(&facts->service_failed, true, service);
     } else if (cau_service_newly_failed(service, history)) {
+        uint32_t other = facts->monitor_failed;
         add_failed_monitor(facts, service, history);
+        facts->also_failed = facts->monitor_failed == service->id ? other : service->id;
     } else if (history->added && history->failures.kind != CAU_FAILURE_NONE && service->serves) {
         cau_facts_add_change(facts, CAU_WHY_SERVICE_ADDED, service->id);
     }
