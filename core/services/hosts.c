@@ -85,7 +85,7 @@ struct cau_service_note cau_hosts_note(const struct cau_hosts *hosts, uint32_t n
         }
         struct cau_note_host now = {.instance = hosts->instances[i],
                                     .in_service = host.in_service && !host.banned,
-                                    .held = host.held && !host.banned, /* a ban may end */
+                                    .held = host.held && !host.banned && !host.had_failed,
                                     .planned = cau_levels_get(planned, i) >= CAU_HOST_RUNNING,
                                     .missing = recovery.own_missing};
         cau_levels_add(levels, i, cau_note_add_host(&note, hosts->service, &now));

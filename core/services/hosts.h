@@ -37,7 +37,8 @@ struct cau_host {
     bool was_down;
     bool held; /* in standby by this run */
     bool in_service;
-    bool banned; /* an administrator keeps the service, or one that it needs, off the node */
+    bool banned;     /* an administrator keeps the service, or one that it needs, off the node */
+    bool had_failed; /* the note has a failure of the service there, which a restart clears */
 };
 
 struct cau_hosts {

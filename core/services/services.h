@@ -185,7 +185,7 @@ void cau_drain_verdict_add(struct cau_drain_verdict *verdict, struct cau_drain_v
 struct cau_note_host {
     uint8_t instance; /* enum cau_instance */
     bool in_service;
-    bool held;    /* in standby by this run, and not banned */
+    bool held;    /* in standby by this run, and no ban or failure kept an instance away */
     bool planned; /* the scheduler places an instance there */
     bool missing; /* cau_recovery.own_missing by its own note */
 };

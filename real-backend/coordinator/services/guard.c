@@ -125,7 +125,8 @@ static struct cau_host describe_host(const struct cau_hosts *hosts, uint32_t nod
                              noted->was_down,
                              guard_holds(guard, node),
                              guard_is_in_service(&guard->snapshot->nodes[node]),
-                             bans_of(guard, node)[hosts->index] != 0};
+                             bans_of(guard, node)[hosts->index] != 0,
+                             noted->failures.kind != CAU_FAILURE_NONE};
 }
 
 struct cau_hosts guard_hosts(const struct guard *guard, uint32_t index)

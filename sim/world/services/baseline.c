@@ -95,6 +95,8 @@ static struct cau_host describe_host(const struct cau_hosts *all, uint32_t node)
 
     host.sequence = nodes(w)[node].noted_at;
     host.held = nodes(w)[node].standby == CAU_STANDBY_OURS && host.sequence != 0;
+    host.had_failed = host.held && w->has_service_events &&
+                      sim_record_of(w, all->index, node)->noted_kind != CAU_FAILURE_NONE;
     if (sim_set_has(services_of(w, node), all->index)) {
         host.note = *noted(w, all->index, node);
         host.noted_levels = all->levels != NULL ? noted_levels(w, all->index, node) : NULL;
