@@ -10,6 +10,10 @@
  * its fencing take longer together. */
 #define BRIEF_GAP_MS 5000
 
+/* Replicas also look disconnected from a crashed primary, until its monitor has run and reported.
+ */
+#define MONITOR_REPORT_MS 10000
+
 /* The numbers of promoted copies. Each includes the next. */
 struct primaries {
     uint32_t listed;
@@ -78,11 +82,12 @@ static bool is_candidate_replica(const struct cau_copies *copies, const struct c
            (copy->rank > 0 || has_protection(copies, CAU_PROTECT_ELECTION));
 }
 
-/* Returns whether a replica lags behind another, and could be the first choice after the drain. */
+/* Returns whether a replica lags, and could be the first choice while copy `drained` is drained or
+ * banned. Before that ban, it must lag behind another replica. */
 static bool could_win_lagging(const struct cau_copies *copies, uint32_t drained,
                               const struct cau_copy *copy)
 {
-    bool has_better = false, is_outranked = false;
+    bool has_better = cau_ban_is_in_force(copies->list[drained].ban), is_outranked = false;
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *other = &copies->list[i];
         bool is_better = is_candidate_replica(copies, other) && other->ban == CAU_BAN_NONE &&
@@ -91,7 +96,7 @@ static bool could_win_lagging(const struct cau_copies *copies, uint32_t drained,
         is_outranked |= is_better && i != drained && other->rank >= copy->rank;
     }
     return is_candidate_replica(copies, copy) && copy->ban == CAU_BAN_NONE && is_behind(copy) &&
-           has_better && !is_outranked;
+           has_better && !is_outranked && !has_protection(copies, CAU_PROTECT_LAG_LIMIT);
 }
 
 bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint32_t index,
@@ -107,8 +112,7 @@ bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint
         return is_running(copy) || copy->is_dormant;
     }
     if (is_running(copy)) {
-        return !has_protection(copies, CAU_PROTECT_LAG_LIMIT) &&
-               is_running(&copies->list[drained]) && could_win_lagging(copies, drained, copy);
+        return is_running(&copies->list[drained]) && could_win_lagging(copies, drained, copy);
     }
     /* Once the only running copy has stopped, any other that starts would be promoted. */
     bool stops_last = is_primary(&copies->list[drained]) && copies->service->now.running == 1;
@@ -285,6 +289,48 @@ static void adopt_ban(struct cau_copy_record *record, const struct cau_copy *cop
     }
 }
 
+static bool lags_beside_ban(const struct survey *survey, const struct cau_copy *copy)
+{
+    const struct cau_copies *copies = survey->copies;
+    bool lags = survey->primaries.staying > 0 && is_measured_behind(copy);
+    for (uint32_t i = 0; lags && i < copies->count; i++) {
+        if (cau_ban_is_in_force(copies->list[i].ban) && could_win_lagging(copies, i, copy)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A lasting lag outdates a replica while a ban keeps another copy from winning against it. */
+static void note_lag(struct cau_copy_record *record, const struct survey *survey,
+                     const struct cau_copy *copy)
+{
+    if (record->state != CAU_COPY_CURRENT || !lags_beside_ban(survey, copy)) {
+        record->lag_counts_at = 0;
+    } else if (record->lag_counts_at == 0) {
+        record->lag_counts_at =
+            survey->now + survey->copies->service->monitor_ms + MONITOR_REPORT_MS;
+    } else if (survey->now >= record->lag_counts_at) {
+        record->state = CAU_COPY_OUTDATED;
+        record->lag_counts_at = 0;
+    }
+}
+
+/* A copy that was already stopped when the run began gets no ban, which it might never lose. That
+ * changes if it starts while the primary's place is open. */
+static void note_late_start(struct cau_copy_record *record, const struct survey *survey,
+                            const struct cau_copy *copy)
+{
+    if (record->state != CAU_COPY_UNSEEN) {
+        return;
+    }
+    record->was_behind |= copy->is_dormant && survey->primaries.online > 0;
+    if (record->was_behind && survey->primaries.staying == 0 && copy->in_service &&
+        (copy->is_planned || is_running(copy))) {
+        record->state = CAU_COPY_OUTDATED;
+    }
+}
+
 /* A replica may be promoted just as its drain begins. Beside another primary, a promotion is how a
  * copy catches up. A copy that lagged has not caught up by winning an election, because its rivals
  * may lag too. */
@@ -306,6 +352,8 @@ static void update_state(struct cau_copy_record *record, const struct survey *su
         record->state = CAU_COPY_UNSEEN;
     }
     adopt_ban(record, copy);
+    note_lag(record, survey, copy);
+    note_late_start(record, survey, copy);
     if (record->state == CAU_COPY_CANDIDATE && !survey->has_rival) {
         record->state = CAU_COPY_OUTDATED; /* it would win unopposed */
     }
@@ -441,6 +489,7 @@ void cau_copies_check_promotion(struct cau_copy_record *records, const struct ca
 void cau_copy_lose_sight(struct cau_copy_record *record, cau_msec now)
 {
     record->blind_since = record->blind_since != 0 ? record->blind_since : now;
+    record->lag_counts_at = 0;
 }
 
 /* ---- facts ---- */
@@ -457,7 +506,11 @@ void cau_facts_add_copy(struct cau_node_facts *facts, uint32_t service,
         (facts->banned_copy == 0 || record->wait > facts->ban_wait)) {
         facts->banned_copy = service;
         facts->ban_wait = record->wait;
-        facts->ban_review_at = record->wait == CAU_BAN_WAIT_EVIDENCE ? record->score_fresh_at : 0;
+    }
+    cau_msec review_at =
+        record->wait == CAU_BAN_WAIT_EVIDENCE ? record->score_fresh_at : record->lag_counts_at;
+    if (review_at != 0) {
+        facts->ban_review_at = cau_msec_max(facts->ban_review_at, review_at);
     }
     if (record->wait == CAU_BAN_WAIT_PRIMARY && facts->awaits_primary == 0) {
         facts->awaits_primary = service;

@@ -8,6 +8,8 @@
  *     CURRENT      -> INTERRUPTED  it stops
  *     INTERRUPTED  -> OUTDATED     another copy is the primary
  *     any state    -> OUTDATED     a drain has banned it
+ *     UNSEEN       -> OUTDATED     it was stopped beside a primary, and starts while none stays
+ *     CURRENT      -> OUTDATED     it keeps lagging while another copy is banned
  *
  * A backend describes the copies, passes the records on as facts, and writes what CAU_ACT_SUSPEND
  * and CAU_ACT_BAN ask for. */
@@ -62,12 +64,13 @@ enum cau_copy_state {
 struct cau_copy_record {
     cau_msec score_fresh_at; /* it has then run beside a primary for a monitor interval; or 0 */
     cau_msec blind_since;    /* no view has had quorum since then; or 0 */
+    cau_msec lag_counts_at;  /* it is then outdated if it still lags; or 0 */
     uint8_t state;           /* enum cau_copy_state */
     uint8_t ban;             /* enum cau_ban: the one that it needs */
     uint8_t wait;            /* enum cau_ban_wait */
     bool ban_is_due;         /* the cluster has another one */
     bool promoted_outdated;  /* at some time */
-    bool was_behind;         /* when it last ran beside a primary */
+    bool was_behind;         /* when it last ran beside a primary; if UNSEEN, it was stopped then */
     bool outlived_primary;   /* it has been stopped while no primary was listed */
     uint8_t reserved[1];
 };

@@ -37,6 +37,7 @@ struct node_history {
     uint32_t inhibitors;   /* how many are held now */
     sim_nsec inhibited_at; /* when the first of those was taken */
     uint32_t undone_by;    /* 1 + the last rollback that has undone an update, or 0 */
+    uint64_t left_to_undo; /* the updates that it then still had to undo, as bits */
     sim_nsec restarted_at, stack_stopped_at, stack_started_at;
     sim_nsec up_at, installed_at; /* last booted, last installed */
     sim_nsec got_new_at;          /* it last installed a new update, not a suspect */
@@ -289,6 +290,7 @@ struct judge_state {
     sim_nsec no_failover_at;       /* the latest moment at which none was under way */
     sim_nsec last_result_at;       /* of a node; the closing look begins no earlier */
     sim_nsec services_changed_at;  /* an instance came or went, or was banned */
+    sim_nsec role_stopped_at;      /* the latest, or 0 */
     struct judged_migration {
         struct cau_guid run; /* that had drained a node before it failed */
         sim_nsec failed_at;  /* 0: none has failed, or the record is gone */
@@ -297,6 +299,7 @@ struct judge_state {
     sim_nsec migration_failed_at; /* the latest of all */
     sim_nsec primary_left_at;     /* the latest demotion or loss of one */
     sim_nsec writes_lost_at;      /* by the first promotion of a drained copy that lagged; or 0 */
+    sim_nsec lags_unbanned_since; /* the only replica that could be promoted; or 0 */
     bool promoted_unmeasured;     /* a copy was promoted that may not have been seen to catch up */
     bool left_unconfirmed;     /* the last run left a copy that the next must take for outdated */
     bool promoted_unconfirmed; /* and the primary has changed since */

@@ -481,6 +481,7 @@ static void rewrite_coordinator(const struct reader *reader, uint32_t index)
     for (uint32_t i = 0; i < w->copy_count; i++) {
         sim_time_shift(&records[i].score_fresh_at, reader->clock);
         sim_time_shift(&records[i].blind_since, reader->clock);
+        sim_time_shift(&records[i].lag_counts_at, reader->clock);
     }
     rename_rings(w, &c->view);
     rename_rings(w, &c->told);

@@ -122,6 +122,7 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .state = r->state,
                                    .promoted = (r->counted & COUNTS_PROMOTED) != 0,
                                    .ready = (r->counted & COUNTS_READY) != 0,
+                                   .scored = r->scored,
                                    .in_sync = r->in_sync,
                                    .outdated_at = r->outdated_at,
                                    .banned = cau_ban_is_in_force(r->ban),

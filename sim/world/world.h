@@ -256,6 +256,7 @@ struct sim_role_truth {
     uint8_t state;         /* enum sim_role_state */
     bool promoted;         /* now */
     bool ready;            /* as counted in sim_service_truth */
+    bool scored;           /* its agent has given it a promotion score */
     bool in_sync;          /* of a replica */
     bool banned;           /* by a run, as an outdated copy */
     bool waived;           /* a person has waived its ban */

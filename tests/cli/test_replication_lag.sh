@@ -31,6 +31,15 @@ is .Events.writes_lost.Runs 10
 "$CAUCUS" simulate crash.json --engine heap --details >out 2>err || :
 expect_wording out 'writes were lost'
 
+echo "a replica that begins to lag while the other is drained is banned, so that crash loses nothing"
+"$CAUCUS" scenario expand three.json |
+    jq '(.roles[] | select(.promotable)).agent = "redis" | .policy.nodes = ["node2"] | .updates[0].install = "10m" | .faults = [
+        {kind: "replication_lag", nodes: ["node3"], at: "2m", lasts: "5m"}, {kind: "crash", nodes: ["node1"], at: "5m"}]' >later.json
+"$CAUCUS" forecast later.json --runs 10 --format json >out 2>err || :
+is .Events.writes_lost.Runs 0
+"$CAUCUS" simulate later.json --engine heap --no-charts --out run --force >out 2>err || :
+expect_match run/trace.txt 'node3 .*Ban service=db ban=Promotion'
+
 echo "each catch-up draws its own time"
 jq '.roles[0, 1].catch_up = {sequence: ["10m", "1s"]}' pair.json >varied.json
 ends 0 scenario expand varied.json

@@ -16,6 +16,7 @@
 # move-catch-up      An administrator moves the primary to the replica that catches up.
 # move-installing    An administrator moves the primary to the third copy while the replica's node installs.
 # third-lags         The primary loses power while the replica's node installs, and the third copy has lagged since before.
+# third-lags-later   The same, but the third copy begins to lag only after the drain.
 # takeover           The primary loses power when the banned copy has just caught up, and is ahead of the third copy.
 #                    The database must return without its primary.
 # gone               The primary's node stays off. The command that `caucus status` prints must bring the database back,
@@ -47,13 +48,14 @@ mysql) software=mariadb ;;
 mariadb | galera) software=mariadb schedule='installing restarting' ;;
 paf) software=postgres row=postgres options=(--stop-cluster-stack Always) ;;
 mysql-three) software=mariadb row=mysql copies=3 schedule=move-installing ;;
-mariadb-three) software=mariadb row=mariadb copies=3 schedule='third-lags takeover' ;;
+mariadb-three) software=mariadb row=mariadb copies=3 schedule='third-lags third-lags-later takeover' ;;
 paf-three) software=postgres row=postgres-sync schedule=takeover ;;
 *) fail "there is no row '$row'; see the top of this file" ;;
 esac
 # shellcheck source=/dev/null
 . "$real/databases/$software.sh"
 install_time=15s galera_members=2 mariadb_members=$copies
+[ "$1" != mariadb-three ] || install_time=60s # a lag counts only after a monitor interval
 redis_parameters=() redis_settings=$'appendonly yes\nappendfsync always'
 
 cibadmin() { outside cibadmin "$@"; } # for the printed advice
@@ -167,6 +169,21 @@ case_third_lags() {
     await_writes 5
     begin_update no-restart
     replica=$third is_banned || add_problem "the lagging copy is not banned"
+    require_replica_out
+    crash_primary
+    repair
+    restart_primary
+    await_run
+    check_outcome
+}
+
+is_third_banned() { replica=$third is_banned; }
+
+case_third_lags_later() {
+    begin_update no-restart
+    impair throttle "$third"
+    write_ballast 20 >/dev/null
+    await 60 is_third_banned || add_problem "the lagging copy is not banned"
     require_replica_out
     crash_primary
     repair

@@ -3,6 +3,8 @@
 #include "core/services/agents.h"
 #include "sim/checker/state.h"
 
+#define LAG_BAN_DELAY (10000 * MS) /* after a monitor interval [SPEC 9.24] */
+
 /* Returns whether one coordinator could watch the replicas all the time. */
 static bool was_always_watched(const struct sim_checker *c)
 {
@@ -170,6 +172,67 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
     copy->lost_writes = role.promoted_lagging;
 }
 
+/* Returns the node of the only replica that could be promoted, if it lags beside a primary and a
+ * banned copy. */
+static uint32_t find_unbanned_laggard(const struct sim_checker *c,
+                                      const struct scenario_service *service)
+{
+    uint32_t laggard = CAU_NO_NODE, primaries = 0, banned = 0;
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        const struct scenario_role *settings = &c->scenario->roles[service->roles[i]];
+        struct sim_role_truth role;
+        sim_world_role(c->judge.world, service->roles[i], &role);
+        bool stays = role.state == SIM_ROLE_RUNNING &&
+                     actual_node(c->judge.world, role.node).standby == CAU_STANDBY_NO;
+        primaries += stays && role.promoted;
+        banned += role.banned;
+        if (stays && !role.promoted && !role.banned && !role.in_sync && role.scored &&
+            settings->probed && settings->score >= 0) {
+            laggard = role.node;
+        }
+    }
+    return primaries == 1 && banned > 0 && banned + 2 == service->role_count ? laggard
+                                                                             : CAU_NO_NODE;
+}
+
+static bool has_only_lag_faults(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        if (scenario->faults[i].kind != FAULT_REPLICATION_LAG) {
+            return false;
+        }
+    }
+    return scenario->request_count == 0;
+}
+
+static void check_lag_is_banned(struct sim_checker *c, sim_nsec now)
+{
+    const struct scenario *s = c->scenario;
+    uint32_t laggard = CAU_NO_NODE;
+    sim_nsec monitor = 0;
+    bool is_judged = c->judge.locked_at != SIM_NEVER && !c->run.releasing && !c->lossy &&
+                     !c->has_impairments && has_only_lag_faults(s) && was_always_watched(c) &&
+                     run_options(c)->policy.recover_limit_ms > 0;
+    for (uint32_t i = 0; is_judged && laggard == CAU_NO_NODE && i < s->service_count; i++) {
+        const struct scenario_service *service = &s->services[i];
+        if (service->promotable && (service->protection & CAU_PROTECT_BAN) &&
+            !(service->protection & CAU_PROTECT_LAG_LIMIT)) {
+            laggard = find_unbanned_laggard(c, service);
+            monitor = s->roles[service->roles[0]].monitor;
+        }
+    }
+    if (laggard == CAU_NO_NODE) {
+        c->judge.lags_unbanned_since = 0;
+    } else if (c->judge.lags_unbanned_since == 0) {
+        c->judge.lags_unbanned_since = now;
+    } else if (violates(c, RULE_S103,
+                        now > c->judge.lags_unbanned_since + monitor + LAG_BAN_DELAY +
+                                  checker_slack(c))) {
+        checker_violation(c, now, "S103: the replica on %s keeps lagging without a ban",
+                          node_name(c, laggard));
+    }
+}
+
 /* Returns whether a drained copy was promoted with writes missing, long enough before `at`. */
 static bool is_loss_known(const struct sim_checker *c, sim_nsec at)
 {
@@ -178,6 +241,9 @@ static bool is_loss_known(const struct sim_checker *c, sim_nsec at)
 
 void lost_writes_event(struct sim_checker *c, const struct sim_event *event)
 {
+    if (c->judge.happened[SIM_REPLICATION_STALLED]) {
+        check_lag_is_banned(c, event->at);
+    }
     if (event->kind == SIM_SERVICE_CHANGED && c->scenario->services[event->value].promotable) {
         const struct scenario_service *service = &c->scenario->services[event->value];
         for (uint32_t i = 0; i < service->role_count; i++) {

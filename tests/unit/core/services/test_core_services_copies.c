@@ -136,6 +136,56 @@ static void a_drain_bans_a_lagging_replica_that_could_win(void)
     CU_ASSERT_FALSE(is_banned_by(2, UP(.instance = LAGGING, .is_replica_only = true), FOLLOWS));
 }
 
+/* Returns the first copy's ban after the view has lasted that long. */
+static uint8_t see_for(cau_msec duration, struct cau_copy own, struct cau_copy peer,
+                       struct cau_copy third)
+{
+    see_three(own, peer, third);
+    now += duration;
+    return see_three(own, peer, third);
+}
+
+static void a_lasting_lag_beside_a_ban_is_banned(void)
+{
+    const struct cau_copy banned = OUT(.is_dormant = true, .ban = CAU_BAN_PROMOTION);
+    const struct cau_copy silent = UP(.instance = LAGGING | CAU_INSTANCE_UNANSWERED, .rank = 1);
+    const cau_msec minute = 60000;
+    struct cau_node_facts facts = {};
+    set_up(AGENT("redis"));
+    see_three(FOLLOWS_WITH(1), LEADS, FOLLOWS_WITH(1));
+    CU_ASSERT_EQUAL(see_for(minute, LAGS_WITH(2), LEADS, FOLLOWS_WITH(1)), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_for(minute, silent, LEADS, banned), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_for(minute, LAGS_WITH(1), UNFENCED, banned), CAU_BAN_NONE);
+    for (int spike = 0; spike < 3; spike++) { /* or a primary that has crashed unnoticed */
+        see_three(FOLLOWS_WITH(1), LEADS, banned);
+        CU_ASSERT_EQUAL(see_for(MONITOR_MS, LAGS_WITH(1), LEADS, banned), CAU_BAN_NONE);
+    }
+    cau_facts_add_copy(&facts, 1, &records[0]);
+    CU_ASSERT_TRUE(facts.ban_review_at > now);
+    now = facts.ban_review_at;
+    CU_ASSERT_EQUAL(see_three(LAGS_WITH(1), LEADS, banned), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see_three(LAGS_WITH(1), UNFENCED, banned), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see_three(FOLLOWS_WITH(1), LEADS, banned), CAU_BAN_NONE);
+    set_up(AGENT("Patroni"));
+    see_three(FOLLOWS_WITH(1), LEADS, banned);
+    CU_ASSERT_EQUAL(see_for(minute, LAGS_WITH(1), LEADS, banned), CAU_BAN_NONE);
+}
+
+static void a_copy_that_was_stopped_before_the_run_cannot_take_over(void)
+{
+    const struct cau_copy leaving = OUT(.instance = PRIMARY);
+    set_up(AGENT("redis"));
+    CU_ASSERT_EQUAL(see_three(DOWN, LEADS, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_three(DOWN, leaving, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_three(STOPPED, leaving, FOLLOWS), CAU_BAN_PROMOTION);
+    set_up(AGENT("redis"));
+    see_three(DOWN, LEADS, FOLLOWS);
+    CU_ASSERT_EQUAL(see_three(STOPPED, LEADS, FOLLOWS), CAU_BAN_NONE);
+    set_up(AGENT("redis")); /* it may have the newest data */
+    see_three(DOWN, STOPPED, STOPPED);
+    CU_ASSERT_EQUAL(see_three(STOPPED, STOPPED, STOPPED), CAU_BAN_NONE);
+}
+
 static void a_copy_that_has_missed_nothing_needs_no_fresh_score(void)
 {
     set_up(AGENT("mysql"));
@@ -391,6 +441,8 @@ static void a_ban_is_written_before_another_is_lifted(void)
 static const struct unit_test tests[] = {
     {"a drain bans replicas", a_drain_bans_replicas},
     {"a drain bans a lagging replica", a_drain_bans_a_lagging_replica_that_could_win},
+    {"a lasting lag beside a ban is banned", a_lasting_lag_beside_a_ban_is_banned},
+    {"a copy that starts late", a_copy_that_was_stopped_before_the_run_cannot_take_over},
     {"no score for a copy that missed nothing",
      a_copy_that_has_missed_nothing_needs_no_fresh_score},
     {"only evidence lifts a ban", only_evidence_lifts_a_ban},
