@@ -69,19 +69,6 @@ static void forget_deleted_services(struct sim_checker *c, const struct sim_worl
     }
 }
 
-/* The tries that have acquitted a sound update do not count in a later incident [SPEC 10.9]. */
-static void forget_passed_tries(struct sim_checker *c, const struct sim_world *world)
-{
-    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
-        struct known_harm *harm = &c->harms[u];
-        if (harm->tries > 0 && harm->node == 0 &&
-            !scenario_update_is_bad(&c->scenario->updates[u]) &&
-            !is_suspect_anywhere(c, world, u)) {
-            harm->tries = 0;
-        }
-    }
-}
-
 /* Notes which runs could store their marks, and which nodes are exempt from the rules about order
  * and gates. */
 void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
@@ -93,7 +80,6 @@ void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         forget_deleted_services(c, world, n);
     }
-    forget_passed_tries(c, world);
     if (event->code != CAU_LOCK_CLAIMED) {
         return;
     }
@@ -224,28 +210,6 @@ static bool use_try(struct sim_checker *c, const struct sim_world *world,
     return harm->tries <= 2;
 }
 
-/* Is the update sound, and does a node that the rollback did not reach run with it? That
- * acquits it [SPEC 10.4]. */
-static bool is_acquitted_elsewhere(const struct sim_checker *c, const struct sim_world *world,
-                                   uint32_t node, uint32_t update)
-{
-    const struct scenario_update *u = &c->scenario->updates[update];
-    /* Nobody can know that an update breaks a service before a start has failed. */
-    bool is_latent = u->fate == FATE_SUCCEEDS && u->destabilize_count == 0 &&
-                     !c->judge.happened[SIM_START_FAILED];
-    bool is_sound =
-        (is_latent || !scenario_update_is_bad(u)) && !u->fails_gate && u->impairs == IMPAIRED_NONE;
-    if (!c->harms[update].undone || c->harms[update].by_person || !is_sound) {
-        return false;
-    }
-    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        if (n != node && sim_world_update_installed(world, n, update)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Returns whether the update has harmed this very node and was never undone. The node then only
  * finishes or repeats its own installation, and the update neither spreads nor returns
  * [SPEC 10.2]. */
@@ -267,9 +231,11 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     }
     if (policy_of(c, event->coordinator)->rollback) {
         bool by_person = !policy_of(c, event->coordinator)->auto_rollback;
+        /* An automatic rollback also undoes sound updates, which may return [SPEC 10.4]. */
+        bool is_barred = by_person || c->harms[event->value].node != 0;
         c->any_undone = true;
         c->harms[event->value] = (struct known_harm){.run = c->run.id,
-                                                     .node = 1 + event->node,
+                                                     .node = is_barred ? 1 + event->node : 0,
                                                      .undone = true,
                                                      .by_person = by_person,
                                                      .tries = tries};
@@ -278,7 +244,7 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
             (struct known_harm){.installer = 1 + event->coordinator,
                                 .tries = c->harms[event->value].tries,
                                 .was_suspect = c->harms[event->value].was_suspect};
-    } else if (is_acquitted_elsewhere(c, world, event->node, event->value)) {
+    } else if (c->harms[event->value].undone && c->harms[event->value].node == 0) {
         c->harms[event->value] = (struct known_harm){
             .installer = 1 + event->coordinator, .was_suspect = c->harms[event->value].was_suspect};
     } else if (!has_update_already(c, event) &&

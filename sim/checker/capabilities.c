@@ -51,9 +51,11 @@ void check_capabilities(struct sim_checker *c, const struct sim_world *world, ui
         return;
     }
     unsigned lost = checker_lost_capabilities(c, world, node);
-    /* Maintenance mode, whose start counts as a loss, suspends the watch [SPEC 11.1]. */
+    /* Maintenance mode suspends the watch [SPEC 11.1]. */
+    sim_nsec began_at =
+        c->judge.world != NULL ? c->judged[node].since[FACT_MAINTENANCE] : c->last_loss;
     sim_nsec watched_until =
-        sim_world_in_maintenance(world) ? MIN(c->last_loss, turn->claim.at) : turn->claim.at;
+        sim_world_in_maintenance(world) ? MIN(began_at, turn->claim.at) : turn->claim.at;
     bool too_recent = c->nodes[node].ineligible_at > watched_until - checker_slack(c) &&
                       lost == BIT(IMPAIRED_HOSTING);
     if (violates_unless(c, RULE_S56, lost != 0, exempt_if(too_recent, EXEMPT_UNDETECTED_LOSS))) {

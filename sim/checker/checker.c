@@ -129,9 +129,12 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     if (event->kind == SIM_RESOURCE_ADDED && c->run.scanning_began && !c->run.any_turn) {
         c->run.roles_may_move = true;
     }
+    c->judge.role_stopped_at =
+        event->kind == SIM_ROLE_STOPPED ? event->at : c->judge.role_stopped_at;
     bool moves = event->kind == SIM_SERVICE_CHANGED || event->kind == SIM_ROLE_STOPPED;
     if (moves && c->run.scanning_began && !c->run.any_turn) {
         c->run.services_moved = run_options(c)->policy.canary == CAU_CANARY_AUTO;
+        c->run.roles_are_moving |= event->kind == SIM_ROLE_STOPPED;
         c->run.primary_moved |=
             event->kind == SIM_ROLE_STOPPED && c->scenario->roles[event->value].promoted;
     }

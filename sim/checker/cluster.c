@@ -89,7 +89,13 @@ static void on_installed(struct sim_checker *c, const struct sim_world *world,
     c->nodes[event->node].install_failed |= event->code != CAU_UPDATE_SUCCEEDED;
     if (event->code == CAU_UPDATE_SUCCEEDED &&
         c->scenario->coordinators[event->coordinator].options.policy.rollback) {
+        uint64_t left = 0;
+        for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+            left |= (uint64_t)sim_world_undo_offered(world, event->coordinator, event->node, u)
+                    << u % 64;
+        }
         c->nodes[event->node].undone_by = 1 + event->coordinator;
+        c->nodes[event->node].left_to_undo = left;
     }
 }
 

@@ -83,7 +83,7 @@ static void on_rest(struct sim_checker *c)
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         struct judged_run *node = &c->judged[n].run;
         end_wait(c, node);
-        node->waited = is_idle ? node->waited : 0;
+        node->waited = is_idle && c->cuts == 0 ? node->waited : 0;
         if (node->waited > 0 && violates(c, RULE_L8, node->waited / MS > longest_wait(c))) {
             checker_violation(c, c->now, "L8: %s has waited for %lld s in idle windows",
                               node_name(c, n), (long long)(node->waited / MS / 1000));

@@ -51,7 +51,9 @@ static bool is_on_record(const struct sim_checker *c, uint32_t node)
 static bool counts_failures_of(const struct sim_checker *c, uint32_t node, uint32_t service)
 {
     const struct judged_run *run = &c->judged[node].run;
-    return run->changed && !c->nodes[node].suspended && c->held_at != SIM_NEVER &&
+    struct sim_service_truth actual;
+    sim_world_service(c->judge.world, service, &actual);
+    return run->changed && !actual.absent && !c->nodes[node].suspended && c->held_at != SIM_NEVER &&
            cau_guid_equal(c->nodes[node].suspended_in, c->run.id) &&
            run_options(c)->policy.recover_limit_ms > 0 &&
            service_checker_is_expected(c->services, node, service);
@@ -139,7 +141,7 @@ static bool is_complete(const struct sim_checker *c, uint32_t index)
         struct sim_role_truth instance;
         sim_world_role(c->judge.world, service->roles[i], &instance);
         bool works = instance.state == SIM_ROLE_RUNNING && (!role->promotable || instance.ready) &&
-                     (!role->probed || instance.in_sync) &&
+                     (!role->probed || instance.in_sync) && !instance.banned &&
                      actual_node(c->judge.world, instance.node).impaired == 0;
         /* Such a replica lacks its score, unless the run is told not to expect one [SPEC 9.7]. */
         works &= !role->elects_late || instance.promoted ||

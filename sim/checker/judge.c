@@ -636,8 +636,12 @@ static void on_locking(struct sim_checker *c)
 
 /* A further attempt suspends the watch. A crash that is detected only now belongs to that attempt.
  */
-static void on_scan(const struct sim_checker *c, struct judged_node *judged)
+static void on_scan(struct sim_checker *c, uint32_t node)
 {
+    struct judged_node *judged = &c->judged[node];
+    if (result_of(c, c->run.holder, node)->count == 0) {
+        judged->run.status = CAU_STATUS_NONE; /* a predecessor has not stored that result */
+    }
     if (!judged->run.crash_is_known && judged->run.crashed_at >= horizon(c)) {
         judged->run.crashed_at = SIM_NEVER;
     }
@@ -667,7 +671,7 @@ void judge_record(struct sim_checker *c, const struct cau_record *record)
     } else if (record->conditions != 0) {
         c->judged[record->node].run.conditions = record->conditions;
     } else if (record->type == CAU_REC_NODE_STATUS && record->state == CAU_NODE_SCANNING) {
-        on_scan(c, &c->judged[record->node]);
+        on_scan(c, record->node);
     }
     idle_windows_record(c, record);
     incidents_record(c, record);

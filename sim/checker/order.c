@@ -39,6 +39,9 @@ void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uin
     bool replica = false;
     c->run.roles_may_move |=
         actual.standby != CAU_STANDBY_NO || !actual.running || actual.impaired != 0;
+    /* The run's view is a moment older. */
+    c->run.roles_are_moving |=
+        c->judge.role_stopped_at != 0 && c->judge.role_stopped_at > c->now - c->in_flight;
     c->turns[node].had_primary = actual.roles_promoted > 0;
     if (options->policy.canary == CAU_CANARY_AUTO && !actual.maintenance) {
         c->turns[node].services = list_services(c, world, actual.first_role);
@@ -253,8 +256,8 @@ static void check_others_went_first(struct sim_checker *c, uint32_t node)
     const struct cau_options *options = run_options(c);
     if (c->run.busy > 0 || c->run.moved_at > c->turns[node].since || options->window_count > 0 ||
         options->policy.canary > 0 || options->policy.step || c->scenario->request_count > 0 ||
-        c->scenario->coordinators[c->run.holder].node != CAU_NO_NODE) {
-        return; /* the others may wait for a rest, the canaries or a pause */
+        c->scenario->coordinators[c->run.holder].node != CAU_NO_NODE || c->any_marked) {
+        return; /* the others may wait for a rest, the canaries, a pause or a marked node */
     }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         if (c->turns[n].state == CAU_NODE_WAITING && n != node && c->turns[n].why != CAU_WHY_NONE &&

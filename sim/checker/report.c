@@ -4,12 +4,12 @@
 
 /* A rollback that takes over a partial or automatic one accepts the nodes that are already undone,
  * with the updates that were kept there [SPEC 10.7]. */
-static bool was_kept_by_predecessor(const struct sim_checker *c, const struct sim_world *world,
-                                    uint32_t node, uint32_t update)
+static bool was_kept_by_predecessor(const struct sim_checker *c, uint32_t node, uint32_t update)
 {
     uint32_t by = c->nodes[node].undone_by;
-    return by != 0 && cau_guid_equal(c->coordinators[by - 1].run, c->run.id) &&
-           !sim_world_undo_offered(world, by - 1, node, update);
+    return by != 0 && by - 1 != c->turns[node].claim.coordinator &&
+           cau_guid_equal(c->coordinators[by - 1].run, c->run.id) &&
+           !(c->nodes[node].left_to_undo >> update % 64 & 1);
 }
 
 static void check_updated(struct sim_checker *c, const struct sim_world *world, uint32_t node)
@@ -23,7 +23,7 @@ static void check_updated(struct sim_checker *c, const struct sim_world *world, 
         if (policy_of(c, claim->coordinator)->rollback) {
             if (violates(c, RULE_S64,
                          sim_world_undo_offered(world, claim->coordinator, node, u) &&
-                             !was_kept_by_predecessor(c, world, node, u))) {
+                             !was_kept_by_predecessor(c, node, u))) {
                 checker_violation(c, claim->at, "S64: %s has succeeded but still has the update %s",
                                   node_name(c, node), update->id);
             }
@@ -103,8 +103,9 @@ static void check_left(struct sim_checker *c, const struct sim_world *world, uin
         unready ? EXEMPT_NODE_NOT_READY : exempt_if_hindered(c, world, node, claim->at - SETTLED);
     uint32_t host = c->scenario->coordinators[claim->coordinator].node;
     bool cannot_write = host != CAU_NO_NODE && !actual_node(world, host).quorate;
+    /* A standby does not end before the ban of its copy is written [SPEC 9.24]. */
     if (exemption == EXEMPT_NONE &&
-        (cannot_write || claim->why == CAU_WHY_LOCK_UNAVAILABLE ||
+        (cannot_write || c->has_replicas || claim->why == CAU_WHY_LOCK_UNAVAILABLE ||
          claim->why == CAU_WHY_UNSETTLED) &&
         !checker_members_agree(c, world)) {
         exemption = EXEMPT_PARTIAL_QUORUM;

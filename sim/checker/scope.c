@@ -116,7 +116,8 @@ void checker_compare_targets(struct sim_checker *c, const struct sim_world *worl
         }
         if (offered) {
             upgraded = MIN(upgraded, actual.feature_set);
-        } else if (!actual.restart_needed && !s->nodes[n].restart_needed) {
+        } else if (!actual.restart_needed && !s->nodes[n].restart_needed &&
+                   c->nodes[n].lost_at <= c->run.began_at) {
             kept = MIN(kept, actual.feature_set);
         }
     }
@@ -128,8 +129,9 @@ void check_level_raised(struct sim_checker *c, const struct sim_world *world,
 {
     uint32_t set = actual_node(world, 0).feature_set / PATCH_LEVELS;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        bool ready = policy_of(c, event->coordinator)->raise_level &&
-                     !result_of(c, event->coordinator, n)->failed &&
+        bool had_failed =
+            result_of(c, event->coordinator, n)->failed && c->turns[n].claim.at <= event->sent_at;
+        bool ready = policy_of(c, event->coordinator)->raise_level && !had_failed &&
                      actual_node(world, n).feature_set / PATCH_LEVELS == set;
         if (violates(c, RULE_S52, !ready)) {
             checker_violation(

@@ -261,7 +261,7 @@ static sim_nsec time_away(const struct sim_checker *c, uint32_t node)
 {
     const struct turn_state *turn = &c->turns[node];
     const struct scenario_coordinator *holder = &c->scenario->coordinators[c->run.holder];
-    sim_nsec first_view = holder->resumes ? 0 : holder->start;
+    sim_nsec first_view = holder->resumes ? 0 : c->coordinators[c->run.holder].launched_at;
     return c->now - (turn->worked ? turn->worked_at - c->in_flight : first_view);
 }
 

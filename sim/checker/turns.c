@@ -92,6 +92,8 @@ static void note_questions(struct sim_checker *c, const struct cau_record *recor
     bool not_now = is_not_now(record->why) && (record->why != CAU_WHY_INHIBITED || inhibited);
     if (is_question(turn->state) || inhibited) {
         turn->answered = record->at;
+    } else if (record->why == CAU_WHY_INHIBITED && !result) {
+        turn->answered = CAU_NEVER; /* inside its turn it waits, and is not asked */
     }
     if (!result && (is_question(record->state) || inhibited)) {
         turn->first_asked = cau_msec_min(turn->first_asked, record->at);

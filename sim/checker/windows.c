@@ -181,7 +181,8 @@ static void check_lost_windows(struct sim_checker *c, struct window_state *state
                                const struct cau_options *options, const struct cau_record *record)
 {
     if (checker_is_postponement(record->why)) {
-        state->held_at = record->at;
+        bool is_in_turn = record->why == CAU_WHY_INHIBITED && record->state > CAU_NODE_PRE_SCRIPT;
+        state->held_at = is_in_turn ? 0 : record->at;
         state->held_node = record->node;
         return;
     }
@@ -235,7 +236,9 @@ void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct c
         state->lost_end = 0;
         state->worked_on += was_worked_on(record);
     }
+    /* A node that was never asked can only have got the run's reason. */
     bool timed_out = record->status != CAU_STATUS_CANCELED &&
+                     c->turns[record->node].answered != CAU_NEVER &&
                      (record->why == CAU_WHY_GATE_TIMEOUT || record->why == CAU_WHY_NOT_NOW);
     if (timed_out && !c->nodes[record->node].was_marked &&
         violates(c, RULE_S20,

@@ -62,7 +62,8 @@ static bool is_nowhere(uint8_t state)
 
 void sim_role_set_state(struct sim_world *w, uint32_t role, enum sim_role_state state)
 {
-    if (w->has_service_events && roles(w)[role].state == SIM_ROLE_RUNNING) {
+    if (w->has_service_events &&
+        (roles(w)[role].state == SIM_ROLE_RUNNING || roles(w)[role].state == SIM_ROLE_STOPPING)) {
         sim_takeover_record(w, role);
     }
     w->roles_nowhere += (uint32_t)is_nowhere(state) - (uint32_t)is_nowhere(roles(w)[role].state);

@@ -45,7 +45,7 @@ static bool must_refuse(const struct sim_checker *c)
         is_failing |= keeps_failing_on(c, n) && !checker_is_excluded(c, c->run.holder, n);
     }
     return is_failing && !c->any_marked && !policy->allow_failing_services && !policy->rollback &&
-           policy->recover_limit_ms > 0;
+           policy->recover_limit_ms > 0 && !c->judge.happened[SIM_RESOURCE_ADDED];
 }
 
 /* Pacemaker also counts the failure that belongs to a takeover [SPEC 9.23]. */

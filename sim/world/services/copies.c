@@ -166,7 +166,8 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t observer, uin
                primary->is_demoting) {
         instance |= CAU_INSTANCE_BEHIND;
     }
-    if (r->state == SIM_ROLE_LOST && r->lost_as_primary) { /* listed until its node is fenced */
+    bool is_fenced = n->left_clean && !n->running;
+    if (r->state == SIM_ROLE_LOST && r->lost_as_primary && !is_fenced) { /* it is still listed */
         instance = CAU_INSTANCE_RUNNING | CAU_INSTANCE_PROMOTED;
         online = false;
     }

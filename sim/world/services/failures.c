@@ -333,7 +333,8 @@ struct cau_takeover_facts sim_takeover_facts(const struct sim_world *w, uint32_t
     }
     const struct role *server = &roles(w)[copy->server - 1];
     cau_msec at = sim_record_of(w, w->scenario->roles[copy->server - 1].service, node)->changed_at;
-    bool runs = server->node == node && server->state == SIM_ROLE_RUNNING;
+    bool runs = server->node == node &&
+                (server->state == SIM_ROLE_RUNNING || server->state == SIM_ROLE_STOPPING);
 
     return (struct cau_takeover_facts){
         .started_at = at,
