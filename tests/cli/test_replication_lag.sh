@@ -38,7 +38,7 @@ echo "a replica that begins to lag while the other is drained is banned, so that
 "$CAUCUS" forecast later.json --runs 10 --format json >out 2>err || :
 is .Events.writes_lost.Runs 0
 "$CAUCUS" simulate later.json --engine heap --no-charts --out run --force >out 2>err || :
-expect_match run/trace.txt 'node3 .*Ban service=db ban=Promotion'
+expect_match run/trace.txt 'node3 -> Ban .*ban=Promotion'
 
 echo "each catch-up draws its own time"
 jq '.roles[0, 1].catch_up = {sequence: ["10m", "1s"]}' pair.json >varied.json
