@@ -192,7 +192,10 @@ static void judge_presence(struct cau_core *core, struct cau_node *node, struct 
                       node->epoch.doubt == CAU_DOUBT_DOWN;
     bool booted = (watch == CAU_WATCH_ON || found_down) && has_booted(node);
     bool left = (watch == CAU_WATCH_ON || watch == CAU_WATCH_RESTED) && !is_in_cluster(node);
-    if ((booted || (left && !is_unclean_member(node))) && node->facts.shut_down) {
+    /* A shutdown does not undo a fencing that came before it in the same absence. */
+    bool is_orderly =
+        node->facts.shut_down && !(node->local.fenced && node->facts.fenced_at >= core->own_start);
+    if ((booted || (left && !is_unclean_member(node))) && is_orderly) {
         cau_emit_status(core, ret, node, node->state, CAU_WHY_SHUT_DOWN, false);
         set_watch(core, node, CAU_WATCH_AWAY);
     } else if (booted || ((left || was_started_again(node)) && was_fenced(core, node))) {
