@@ -626,8 +626,10 @@ static void on_locking(struct sim_checker *c)
         sim_nsec lost_at = actual_node(c->judge.world, n).isolated && c->splits == 1
                                ? MIN(c->split_at, judged->since[FACT_DOWN])
                                : judged->since[FACT_DOWN];
+        bool shows_no_return =
+            c->lossy && actual_node(c->judge.world, n).standby == CAU_STANDBY_OTHER;
         bool is_unsaved = judged->run.status == CAU_STATUS_SUCCEEDED &&
-                          lost_at < c->turns[n].claim.at + c->in_flight;
+                          (lost_at < c->turns[n].claim.at + c->in_flight || shows_no_return);
         judged->run.crashed_at = is_down && !is_unsaved ? judged->since[FACT_DOWN] : SIM_NEVER;
         judged->run.crash_is_known = false;
         judged->run.conditions = 0;
