@@ -54,9 +54,9 @@ bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node)
     /* Of nodes that were admitted together, the first to act gets the place. */
     uint32_t admitted = node->epoch.in_turn ? 0 : others.admitted;
     bool is_full = others.done + others.back + others.under_way + admitted >= wanted;
-    /* A suspend that was lost on its way has begun nothing. */
+    /* A suspend that was lost on its way has begun nothing, nor has an earlier run's standby. */
     bool has_begun = cau_had_work(node, CAU_WORK_INSTALL | CAU_WORK_RESTART) ||
-                     node->facts.standby == CAU_STANDBY_OURS;
+                     (cau_was_worked_on(node) && node->facts.standby == CAU_STANDBY_OURS);
     return others.done < wanted &&
            ((others.any_missing && !has_begun) || (is_full && !cau_was_worked_on(node)));
 }
