@@ -299,7 +299,8 @@ static uint32_t blocking_queue(const struct sim_world *w, uint32_t role)
     }
     bool only_returns = r->away_from != NONE && !r->restart && !r->go_home && r->leader == NONE &&
                         wishes(w)[role] == SIM_ANYWHERE && sim_role_followed(w, role) == NONE &&
-                        nodes(w)[r->node].standby == CAU_STANDBY_NO;
+                        nodes(w)[r->node].standby == CAU_STANDBY_NO &&
+                        !sim_role_is_excluded(w, role, r->node);
 
     if (only_returns && !is_open(w, 2 * r->away_from + QUEUE_RETURNING)) {
         return 2 * r->away_from + QUEUE_RETURNING;
