@@ -236,7 +236,7 @@ endforeach()
 foreach(row IN ITEMS mariadb galera)
     caucus_test_long(real.primary_crash_${row} 400 RUN real/primary_crash.sh ${row} COVERS ${copies})
 endforeach()
-foreach(row IN ITEMS mysql-three mariadb-three paf-three)
+foreach(row IN ITEMS mysql-three mariadb-three mariadb-late paf-three)
     caucus_test_long(real.primary_crash_${row} 300 RUN real/primary_crash.sh ${row} COVERS ${copies})
 endforeach()
 caucus_test_long(real.departures 350 RUN real/departures.sh

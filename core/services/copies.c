@@ -10,9 +10,9 @@
  * its fencing take longer together. */
 #define BRIEF_GAP_MS 5000
 
-/* Replicas also look disconnected from a crashed primary, until its monitor has run and reported.
- */
-#define MONITOR_REPORT_MS 10000
+/* Replicas also seem to lag behind a primary that has failed. Beyond the monitor's interval, its
+ * timeout or that of Corosync may have to pass before the cluster notices that. */
+#define UNNOTICED_FAILURE_MS 60000
 
 /* The numbers of promoted copies. Each includes the next. */
 struct primaries {
@@ -289,10 +289,11 @@ static void adopt_ban(struct cau_copy_record *record, const struct cau_copy *cop
     }
 }
 
+/* A missing answer counts too: a link that holds up replication also holds up its measurement. */
 static bool lags_beside_ban(const struct survey *survey, const struct cau_copy *copy)
 {
     const struct cau_copies *copies = survey->copies;
-    bool lags = survey->primaries.staying > 0 && is_measured_behind(copy);
+    bool lags = survey->primaries.staying > 0 && is_behind(copy);
     for (uint32_t i = 0; lags && i < copies->count; i++) {
         if (cau_ban_is_in_force(copies->list[i].ban) && could_win_lagging(copies, i, copy)) {
             return true;
@@ -309,7 +310,7 @@ static void note_lag(struct cau_copy_record *record, const struct survey *survey
         record->lag_counts_at = 0;
     } else if (record->lag_counts_at == 0) {
         record->lag_counts_at =
-            survey->now + survey->copies->service->monitor_ms + MONITOR_REPORT_MS;
+            survey->now + survey->copies->service->monitor_ms + UNNOTICED_FAILURE_MS;
     } else if (survey->now >= record->lag_counts_at) {
         record->state = CAU_COPY_OUTDATED;
         record->lag_counts_at = 0;

@@ -3,7 +3,7 @@
 # by its node's update. A client writes, and no acknowledged write may be lost [SPEC 9.24, 9.25]. Downloads Debian's packages.
 #
 # Pairs:         redis (with its agent's defaults), mysql, paf (with a stopped cluster stack), mariadb, galera
-# Three copies:  mysql-three, paf-three (with one synchronous standby), mariadb-three
+# Three copies:  mysql-three, paf-three (with one synchronous standby), mariadb-three, mariadb-late
 # A row has one testbed, on which each of CASES is run. A failed check does not end the test before the last case.
 #
 # installing         The primary loses power while the replica's node installs, while it restarts, or while the replica
@@ -48,14 +48,15 @@ mysql) software=mariadb ;;
 mariadb | galera) software=mariadb schedule='installing restarting' ;;
 paf) software=postgres row=postgres options=(--stop-cluster-stack Always) ;;
 mysql-three) software=mariadb row=mysql copies=3 schedule=move-installing ;;
-mariadb-three) software=mariadb row=mariadb copies=3 schedule='third-lags third-lags-later takeover' ;;
+mariadb-three) software=mariadb row=mariadb copies=3 schedule='third-lags takeover' ;;
+mariadb-late) software=mariadb row=mariadb copies=3 schedule=third-lags-later ;;
 paf-three) software=postgres row=postgres-sync schedule=takeover ;;
 *) fail "there is no row '$row'; see the top of this file" ;;
 esac
 # shellcheck source=/dev/null
 . "$real/databases/$software.sh"
 install_time=15s galera_members=2 mariadb_members=$copies
-[ "$1" != mariadb-three ] || install_time=60s # a lag counts only after a monitor interval
+[ "$1" != mariadb-late ] || install_time=130s # a lag counts only after a monitor interval and a minute
 redis_parameters=() redis_settings=$'appendonly yes\nappendfsync always'
 
 cibadmin() { outside cibadmin "$@"; } # for the printed advice
@@ -181,9 +182,8 @@ is_third_banned() { replica=$third is_banned; }
 
 case_third_lags_later() {
     begin_update no-restart
-    impair throttle "$third"
-    write_ballast 20 >/dev/null
-    await 60 is_third_banned || add_problem "the lagging copy is not banned"
+    impair block "$third"
+    await 110 is_third_banned || add_problem "the lagging copy is not banned"
     require_replica_out
     crash_primary
     repair

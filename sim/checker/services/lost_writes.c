@@ -3,7 +3,7 @@
 #include "core/services/agents.h"
 #include "sim/checker/state.h"
 
-#define LAG_BAN_DELAY (10000 * MS) /* after a monitor interval [SPEC 9.24] */
+#define LAG_BAN_DELAY (60000 * MS) /* after a monitor interval [SPEC 9.24] */
 
 /* Returns whether one coordinator could watch the replicas all the time. */
 static bool was_always_watched(const struct sim_checker *c)

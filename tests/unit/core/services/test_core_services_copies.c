@@ -149,16 +149,15 @@ static void a_lasting_lag_beside_a_ban_is_banned(void)
 {
     const struct cau_copy banned = OUT(.is_dormant = true, .ban = CAU_BAN_PROMOTION);
     const struct cau_copy silent = UP(.instance = LAGGING | CAU_INSTANCE_UNANSWERED, .rank = 1);
-    const cau_msec minute = 60000;
+    const cau_msec minute = 60000, longer = minute + MONITOR_MS;
     struct cau_node_facts facts = {};
     set_up(AGENT("redis"));
     see_three(FOLLOWS_WITH(1), LEADS, FOLLOWS_WITH(1));
-    CU_ASSERT_EQUAL(see_for(minute, LAGS_WITH(2), LEADS, FOLLOWS_WITH(1)), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see_for(minute, silent, LEADS, banned), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see_for(minute, LAGS_WITH(1), UNFENCED, banned), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_for(longer, LAGS_WITH(2), LEADS, FOLLOWS_WITH(1)), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_for(longer, LAGS_WITH(1), UNFENCED, banned), CAU_BAN_NONE);
     for (int spike = 0; spike < 3; spike++) { /* or a primary that has crashed unnoticed */
         see_three(FOLLOWS_WITH(1), LEADS, banned);
-        CU_ASSERT_EQUAL(see_for(MONITOR_MS, LAGS_WITH(1), LEADS, banned), CAU_BAN_NONE);
+        CU_ASSERT_EQUAL(see_for(minute, LAGS_WITH(1), LEADS, banned), CAU_BAN_NONE);
     }
     cau_facts_add_copy(&facts, 1, &records[0]);
     CU_ASSERT_TRUE(facts.ban_review_at > now);
@@ -166,9 +165,10 @@ static void a_lasting_lag_beside_a_ban_is_banned(void)
     CU_ASSERT_EQUAL(see_three(LAGS_WITH(1), LEADS, banned), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see_three(LAGS_WITH(1), UNFENCED, banned), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see_three(FOLLOWS_WITH(1), LEADS, banned), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_for(longer, silent, LEADS, banned), CAU_BAN_PROMOTION);
     set_up(AGENT("Patroni"));
     see_three(FOLLOWS_WITH(1), LEADS, banned);
-    CU_ASSERT_EQUAL(see_for(minute, LAGS_WITH(1), LEADS, banned), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_for(longer, LAGS_WITH(1), LEADS, banned), CAU_BAN_NONE);
 }
 
 static void a_copy_that_was_stopped_before_the_run_cannot_take_over(void)
