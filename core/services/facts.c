@@ -46,12 +46,16 @@ void cau_facts_add_change(struct cau_node_facts *facts, enum cau_reason change, 
     }
 }
 
+/* The count and the time are stored apart, so the time may still be that of an old failure. */
+static cau_msec time_of_failure(const struct cau_service_history *history)
+{
+    return history->failures.last > history->noted_failures.last ? history->failures.last : 0;
+}
+
 static void add_failed_monitor(struct cau_node_facts *facts, const struct cau_service *service,
                                const struct cau_service_history *history)
 {
-    /* The count and the time are stored apart, so the time may still be that of an old failure. */
-    cau_msec at =
-        history->failures.last > history->noted_failures.last ? history->failures.last : 0;
+    cau_msec at = time_of_failure(history);
     if (facts->monitor_failed == 0 || at > facts->monitor_failed_at) {
         facts->monitor_failed = service->id;
         facts->monitor_failed_at = at;
@@ -65,9 +69,13 @@ void cau_facts_add_failure(struct cau_node_facts *facts, const struct cau_servic
     if (cau_service_keeps_failing(service, history)) {
         set_fact(&facts->service_failed, true, service);
     } else if (cau_service_newly_failed(service, history)) {
-        uint32_t other = facts->monitor_failed;
+        /* A failure without a time would count again once that is known. */
+        cau_msec at = time_of_failure(history);
+        if (at != 0 && facts->monitor_failed_at != 0) {
+            facts->also_failed =
+                at > facts->monitor_failed_at ? facts->monitor_failed : service->id;
+        }
         add_failed_monitor(facts, service, history);
-        facts->also_failed = facts->monitor_failed == service->id ? other : service->id;
     } else if (history->added && history->failures.kind != CAU_FAILURE_NONE && service->serves) {
         cau_facts_add_change(facts, CAU_WHY_SERVICE_ADDED, service->id);
     }

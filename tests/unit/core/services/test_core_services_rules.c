@@ -402,6 +402,21 @@ static void test_failures(void)
     }
 }
 
+static void test_simultaneous_failures(void)
+{
+    struct cau_service web = {WEB(1)}, mail = {WEB(1)};
+    mail.id = 8;
+    for (cau_msec at = 0; at <= 10; at += 5) { /* not known yet, at the same time, and later */
+        struct cau_node_facts facts = {};
+        cau_facts_add_failure(&facts, &web,
+                              &(struct cau_service_history){.failures = CRASHED(1, 5)});
+        cau_facts_add_failure(&facts, &mail,
+                              &(struct cau_service_history){.failures = CRASHED(1, at)});
+        CU_ASSERT_EQUAL(facts.monitor_failed, at > 5 ? mail.id : web.id);
+        CU_ASSERT_EQUAL(facts.also_failed, at == 0 ? 0 : at > 5 ? web.id : mail.id);
+    }
+}
+
 /* [SPEC 9.23] The server has started at 1000 s, and the copy's monitor runs every 60 s. */
 static void test_takeover(void)
 {
@@ -600,6 +615,7 @@ static const struct unit_test tests[] = {
     {"an instance out of service replaces none", test_instance_out_of_service_replaces_none},
     {"two services", test_two_services},
     {"failures", test_failures},
+    {"simultaneous failures", test_simultaneous_failures},
     {"a takeover", test_takeover},
     {"an old failed start", test_old_failed_start},
     {"a later failure does not hide a repeated one", test_later_failure_hides_none},
