@@ -14,6 +14,9 @@
  * timeout or that of Corosync may have to pass before the cluster notices that. */
 #define UNNOTICED_FAILURE_MS 60000
 
+/* PAF gives this score to the latest copy before it fails the promotion of another. */
+#define ELECTED_SCORE 1000
+
 /* The numbers of promoted copies. Each includes the next. */
 struct primaries {
     uint32_t listed;
@@ -289,11 +292,13 @@ static void adopt_ban(struct cau_copy_record *record, const struct cau_copy *cop
     }
 }
 
-/* A missing answer counts too: a link that holds up replication also holds up its measurement. */
+/* A missing answer counts too: a link that holds up replication also holds up its measurement.
+ * Replicated storage counts as degraded on all nodes while one is out, which is no lag. */
 static bool lags_beside_ban(const struct survey *survey, const struct cau_copy *copy)
 {
     const struct cau_copies *copies = survey->copies;
-    bool lags = survey->primaries.staying > 0 && is_behind(copy);
+    bool lags = survey->primaries.staying > 0 && is_behind(copy) &&
+                !has_protection(copies, CAU_PROTECT_STORAGE);
     for (uint32_t i = 0; lags && i < copies->count; i++) {
         if (cau_ban_is_in_force(copies->list[i].ban) && could_win_lagging(copies, i, copy)) {
             return true;
@@ -355,7 +360,8 @@ static void update_state(struct cau_copy_record *record, const struct survey *su
     adopt_ban(record, copy);
     note_lag(record, survey, copy);
     note_late_start(record, survey, copy);
-    if (record->state == CAU_COPY_CANDIDATE && !survey->has_rival) {
+    bool is_compared = survey->witness_rank != 0 || copy->rank >= cau_replica_rank(ELECTED_SCORE);
+    if (record->state == CAU_COPY_CANDIDATE && !(survey->has_rival && is_compared)) {
         record->state = CAU_COPY_OUTDATED; /* it would win unopposed */
     }
     if (record->state == CAU_COPY_CURRENT || !can_catch_up(survey, record, copy)) {

@@ -166,6 +166,9 @@ static void a_lasting_lag_beside_a_ban_is_banned(void)
     CU_ASSERT_EQUAL(see_three(LAGS_WITH(1), UNFENCED, banned), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see_three(FOLLOWS_WITH(1), LEADS, banned), CAU_BAN_NONE);
     CU_ASSERT_EQUAL(see_for(longer, silent, LEADS, banned), CAU_BAN_PROMOTION);
+    set_up(AGENT("drbd"));
+    see_three(FOLLOWS_WITH(1), LEADS, banned);
+    CU_ASSERT_EQUAL(see_for(longer, LAGS_WITH(1), LEADS, banned), CAU_BAN_NONE);
     set_up(AGENT("Patroni"));
     see_three(FOLLOWS_WITH(1), LEADS, banned);
     CU_ASSERT_EQUAL(see_for(longer, LAGS_WITH(1), LEADS, banned), CAU_BAN_NONE);
@@ -382,8 +385,11 @@ static void an_elected_copy_loses_its_ban(void)
     see_three(LAGS, LEADS, FOLLOWS);
     CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS), CAU_BAN_PROMOTION); /* it has no score */
     CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS_WITH(5)), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see_three(LAGS, DOWN, STOPPED), CAU_BAN_NONE); /* PAF has refused the other */
-    CU_ASSERT_EQUAL(see_three(LAGS, DOWN, DOWN), CAU_BAN_PROMOTION);
+    const struct cau_copy elected = LAGS_WITH(cau_replica_rank(1000));
+    CU_ASSERT_EQUAL(see_three(elected, DOWN, STOPPED), CAU_BAN_NONE); /* PAF refused the other */
+    CU_ASSERT_EQUAL(see_three(elected, DOWN, DOWN), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 5, FOLLOWS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_three(LAGS_WITH(5), DOWN, STOPPED), CAU_BAN_PROMOTION); /* it has failed */
     CU_ASSERT_EQUAL(ban_after_election("redis", 6, FOLLOWS), CAU_BAN_PROMOTION);
     const struct cau_copy leaving = UP(.instance = REPLICA, .is_excluded = true);
     CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, leaving), CAU_BAN_PROMOTION);
