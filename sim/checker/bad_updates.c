@@ -210,6 +210,14 @@ static bool use_try(struct sim_checker *c, const struct sim_world *world,
     return harm->tries <= 2;
 }
 
+/* For the kinds of harm that explains() cannot tie to a report. */
+static bool has_shown_harm(const struct sim_checker *c, const struct scenario_update *update)
+{
+    return (update->destabilize_count > 0 && c->judge.happened[SIM_MONITOR_FAILED]) ||
+           (update->break_count > 0 && c->judge.happened[SIM_START_FAILED]) ||
+           (update->impairs != IMPAIRED_NONE && update->impairs_for == SIM_NEVER);
+}
+
 /* Returns whether the update has harmed this very node and was never undone. The node then only
  * finishes or repeats its own installation, and the update neither spreads nor returns
  * [SPEC 10.2]. */
@@ -232,7 +240,8 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     if (policy_of(c, event->coordinator)->rollback) {
         bool by_person = !policy_of(c, event->coordinator)->auto_rollback;
         /* An automatic rollback also undoes sound updates, which may return [SPEC 10.4]. */
-        bool is_barred = by_person || c->harms[event->value].node != 0;
+        bool is_barred = by_person || c->harms[event->value].node != 0 ||
+                         has_shown_harm(c, &c->scenario->updates[event->value]);
         c->any_undone = true;
         c->harms[event->value] = (struct known_harm){.run = c->run.id,
                                                      .node = is_barred ? 1 + event->node : 0,

@@ -41,11 +41,13 @@ static bool must_refuse(const struct sim_checker *c)
 {
     const struct cau_policy *policy = &run_options(c)->policy;
     bool is_failing = false;
+    bool is_too_recent = c->judge.happened[SIM_RESOURCE_ADDED] &&
+                         c->judge.services_changed_at > c->now - c->in_flight;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         is_failing |= keeps_failing_on(c, n) && !checker_is_excluded(c, c->run.holder, n);
     }
     return is_failing && !c->any_marked && !policy->allow_failing_services && !policy->rollback &&
-           policy->recover_limit_ms > 0 && !c->judge.happened[SIM_RESOURCE_ADDED];
+           policy->recover_limit_ms > 0 && !is_too_recent;
 }
 
 /* Pacemaker also counts the failure that belongs to a takeover [SPEC 9.23]. */
