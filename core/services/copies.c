@@ -378,7 +378,9 @@ static void update_state(struct cau_copy_record *record, const struct survey *su
         record->state = (uint8_t)state_of_stopped(survey, record, copy);
     }
     if (is_running(copy) && (is_primary(copy) || survey->primaries.staying > 0)) {
-        record->was_behind = !is_primary(copy) && is_measured_behind(copy);
+        /* A missing answer, as after the primary's crash, does not end a lag that was measured. */
+        record->was_behind =
+            !is_primary(copy) && (record->was_behind ? is_behind(copy) : is_measured_behind(copy));
     }
     record->blind_since = 0;
     record->outlived_primary =
