@@ -108,7 +108,10 @@ static void on_node_lost(struct sim_checker *c, const struct sim_event *event)
     judged->was_lost = true;
     judged->run.losses += judged->run.changed && !judged->holds[FACT_DOWN];
     judged->fenced_at = event->kind == SIM_FENCED ? event->at : judged->fenced_at;
-    if (!judged->holds[FACT_DOWN] && is_watched(c, event->node)) {
+    /* After a shutdown, the watch begins again only with a view that shows the node back. */
+    bool is_unseen =
+        judged->run.was_shut_down && event->at - judged->since[FACT_DOWN] < c->in_flight;
+    if (!judged->holds[FACT_DOWN] && is_watched(c, event->node) && !is_unseen) {
         judged->run.crashed_at = MIN(judged->run.crashed_at, event->at);
     }
 }
