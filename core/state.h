@@ -196,10 +196,9 @@ struct cau_node_epoch {
     cau_msec deferred_until; /* it waits for a window from then on, for "not now"; or 0 */
     cau_msec repair_ms;      /* how long its next drain has waited for the repair of storage */
     cau_msec refusal_ms;     /* how long storage has refused its suspends, in all attempts */
-    cau_msec doubt_since;  /* the watch has been able to judge its doubt since then, or CAU_NEVER */
-    cau_msec observed_ms;  /* of its period of observation, before doubt_since */
-    cau_msec score_due_at; /* a replica that was missing may have its old score until then */
-    uint8_t doubt;         /* enum cau_doubt */
+    cau_msec doubt_since; /* the watch has been able to judge its doubt since then, or CAU_NEVER */
+    cau_msec observed_ms; /* of its period of observation, before doubt_since */
+    uint8_t doubt;        /* enum cau_doubt */
     uint8_t doubt_reported; /* enum cau_reason */
     uint8_t resume_tries;   /* since it was left suspended */
     bool in_turn;           /* admitted: its update is under way */
@@ -318,10 +317,11 @@ struct cau_node {
     cau_msec gone_since; /* not reachable or no member, or CAU_NEVER */
     cau_msec left_at;    /* when it last went down without our doing; 0: before the run, or never */
     cau_msec barrier_at;
-    cau_msec fenced_told; /* the last fencing that was reported, or 0 */
-    cau_msec returned_at; /* the wait for its services began */
-    cau_msec soak_since;  /* services that its drain has moved are soaked since then, or 0 */
-    cau_msec idle_since;  /* the cluster has been idle after its drain or return, or CAU_NEVER */
+    cau_msec score_due_at; /* a replica that has appeared may have its old score until then */
+    cau_msec fenced_told;  /* the last fencing that was reported, or 0 */
+    cau_msec returned_at;  /* the wait for its services began */
+    cau_msec soak_since;   /* services that its drain has moved are soaked since then, or 0 */
+    cau_msec idle_since;   /* the cluster has been idle after its drain or return, or CAU_NEVER */
     cau_msec suspended_at, first_suspended_at, suspended_ms;
     uint64_t boot_before;     /* the boot that must end: RESTART, or that must last */
     uint32_t rows, row_count; /* list head in the pool */

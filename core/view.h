@@ -79,10 +79,13 @@ struct cau_node_facts {
     uint32_t service_monitored; /* promotable and in its note, with the longest monitor interval: */
     uint32_t monitor_ms;        /* its promotion scores may be this old */
     uint32_t replica_rank;      /* cau_replica_rank() of its best unpromoted replica; 0 = none */
+    uint32_t replica_service;   /* of its unpromoted replicas, the one monitored least often */
     uint32_t lacks_service;     /* that `lacks` is about, or 0 */
     uint32_t refusal_service;   /* likewise */
     uint32_t mark_service;      /* as stored in its mark [SPEC 10] */
     uint32_t evidence_service;  /* that `evidence` is about, or 0 */
+    uint16_t replica_monitor_s; /* the monitor interval of replica_service, in seconds */
+    uint16_t replicas;          /* unpromoted ones */
     uint16_t votes;
     uint8_t mark; /* enum cau_reason: as stored; CAU_WHY_NONE: no mark, and the next three are 0 */
     uint8_t mark_checks; /* as stored */
@@ -139,6 +142,20 @@ static inline uint32_t cau_replica_rank(int64_t score)
     score = score < -CAU_SCORE_INFINITY ? -CAU_SCORE_INFINITY : score;
     score = score > CAU_SCORE_INFINITY ? CAU_SCORE_INFINITY : score;
     return (uint32_t)(score + CAU_SCORE_INFINITY + 1);
+}
+
+/* Adds a running, unpromoted replica to the facts of its node. */
+static inline void cau_facts_add_replica(struct cau_node_facts *facts, uint32_t service,
+                                         int64_t score, cau_msec monitor_ms)
+{
+    uint32_t rank = cau_replica_rank(score);
+    facts->replica_rank = rank > facts->replica_rank ? rank : facts->replica_rank;
+    facts->replicas++;
+    cau_msec seconds = cau_msec_min((monitor_ms + 999) / 1000, UINT16_MAX);
+    if (seconds > facts->replica_monitor_s) {
+        facts->replica_service = service;
+        facts->replica_monitor_s = (uint16_t)seconds;
+    }
 }
 
 /* One quorum report. Two of them that disagree make the view unsettled. */

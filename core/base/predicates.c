@@ -119,10 +119,11 @@ static bool may_be_out_or_returning(const struct cau_node *node)
 static cau_msec score_trusted_at(const struct cau_node *node, const struct cau_node *peer)
 {
     if (peer->facts.monitor_failed == 0 || cau_was_worked_on(peer)) {
-        return peer->epoch.score_due_at;
+        return peer->score_due_at;
     }
     /* `since` bounds the wait, even with a wrong clock or further failures. */
-    return cau_msec_min(peer->facts.monitor_failed_at, node->since) + CAU_PROOF_MS;
+    return cau_msec_max(peer->score_due_at,
+                        cau_msec_min(peer->facts.monitor_failed_at, node->since) + CAU_PROOF_MS);
 }
 
 static const struct cau_node *find_restarted_replica(const struct cau_core *core,
@@ -167,7 +168,8 @@ uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_nod
     if (peer == NULL) {
         return 0;
     }
-    return cau_was_worked_on(peer) ? peer->facts.service_monitored : peer->facts.monitor_failed;
+    return core->now < peer->score_due_at ? peer->facts.replica_service
+                                          : peer->facts.monitor_failed;
 }
 
 bool cau_service_others_may_be_out(const struct cau_core *core, const struct cau_node *node)

@@ -46,9 +46,6 @@ void cau_watch_set_doubt(struct cau_core *core, struct cau_node *node, enum cau_
                    node->epoch.doubt_since < core->now) {
             node->epoch.observed_ms += core->now - node->epoch.doubt_since;
         }
-        if (node->epoch.doubt == CAU_DOUBT_SERVICES && doubt == CAU_DOUBT_NONE) {
-            node->epoch.score_due_at = core->now + node->facts.monitor_ms; /* [SPEC 9.2] */
-        }
         core->doubt_count += (uint32_t)(doubt != CAU_DOUBT_NONE);
         core->doubt_count -= (uint32_t)(node->epoch.doubt != CAU_DOUBT_NONE);
         node->epoch.doubt = (uint8_t)doubt;

@@ -98,8 +98,7 @@ void cau_recover(struct cau_core *core)
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
         node->epoch.to_recover = !cau_final(node->state) && cau_node_may_be_out(node);
-        if (cau_was_worked_on(node)) { /* its replica may have just returned [SPEC 9.2] */
-            node->epoch.score_due_at = core->now + node->facts.monitor_ms;
+        if (cau_was_worked_on(node)) {
             cau_canary_enlist(core, node); /* an older record, or another policy, names none */
             cau_recount(core, node);
         }

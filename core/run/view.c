@@ -48,6 +48,9 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
     const struct cau_node_facts before = node->facts;
     node->facts = *facts;
     cau_bans_take_facts(core, &before, &node->facts);
+    if (facts->replicas > before.replicas) { /* it may just have started [SPEC 9.2] */
+        node->score_due_at = core->now + (cau_msec)facts->replica_monitor_s * 1000;
+    }
     memset(node->facts.zero, 0, sizeof node->facts.zero); /* the digest covers it */
     core->unclean_count += !facts->clean;
     core->degraded_count += !facts->storage_ok;

@@ -132,10 +132,9 @@ static void count_service(const struct snapshot *snapshot, const struct service 
             service_is_fixed_on(service, node->name)) {
             node->facts.role_fixed = cau_service_id(service->name);
         }
-        uint32_t rank = cau_replica_rank(instance->score);
-        if (service->guarded && service->promotable && instance->role == SERVICE_UNPROMOTED &&
-            rank > node->facts.replica_rank) {
-            node->facts.replica_rank = rank;
+        if (service->guarded && service->promotable && instance->role == SERVICE_UNPROMOTED) {
+            cau_facts_add_replica(&node->facts, cau_service_id(service->name), instance->score,
+                                  service->monitor_ms);
         }
     }
 }

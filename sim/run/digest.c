@@ -27,12 +27,12 @@ static void rewrite_node(struct cau_node *node, const struct cau_core *core, cau
     if (!node->queue.listed && node->attempt.refused_since != CAU_NEVER) {
         node->attempt.refused_since = 0; /* its next drain belongs to a new attempt */
     }
-    node->epoch.score_due_at = cau_msec_max(node->epoch.score_due_at, core->now);
+    node->score_due_at = cau_msec_max(node->score_due_at, core->now);
     cau_msec *running[] = {
         &node->queue.timer,           &node->step.limit,           &node->step.blocked_since,
         &node->step.inactive_since,   &node->step.unmanaged_since, &node->step.obstacle_since,
         &node->attempt.refused_since, &node->epoch.not_now_since,  &node->epoch.deferred_until,
-        &node->epoch.doubt_since,     &node->epoch.score_due_at,   &node->facts.monitor_failed_at,
+        &node->epoch.doubt_since,     &node->score_due_at,         &node->facts.monitor_failed_at,
         &node->facts.failing_at,      &node->events.failed_at,     &node->facts.ban_review_at};
     struct sim_times fencing;
     cau_msec start = core->start, *past[PAST_TIMES];

@@ -349,7 +349,7 @@ bool sim_promotion_is_due(struct sim_world *w, uint32_t service);
 bool sim_promotion_delays_restart(const struct sim_world *w, uint32_t role);
 /* Of a primary that stays: `preferred` if it has one, else the first; or NONE. */
 uint32_t sim_primary_node(struct sim_world *w, uint32_t service, uint32_t preferred);
-uint32_t sim_replica_rank(const struct sim_world *w, uint32_t node);
+void sim_replica_facts(const struct sim_world *w, struct cau_node_facts *facts);
 /* Whether a replica has anything to catch up with. */
 bool sim_replica_has_source(const struct sim_world *w, uint32_t service);
 

@@ -49,6 +49,7 @@ static const struct setting settings[] = {
     FACT(feature_set, NULL) FACT(role_fixed, NULL) FACT(service_down, NULL)
     FACT(service_short, NULL) FACT(replica_short, NULL) FACT(service_failed, NULL)
     FACT(service_waiting, NULL) FACT(service_monitored, NULL) FACT(monitor_ms, NULL)
+    FACT(replicas, NULL) FACT(replica_service, NULL) FACT(replica_monitor_s, NULL)
     FACT(replica_rank, NULL) FACT(votes, NULL) FACT(kind, &cau_words_node_kind)
     FACT(standby, &cau_words_standby) FACT(reachable, NULL) FACT(member, NULL) FACT(clean, NULL)
     FACT(startup_done, NULL) FACT(storage_ok, NULL) FACT(maintenance, NULL)

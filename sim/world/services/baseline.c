@@ -608,7 +608,7 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
         ret->role_fixed = id_of(w, sim_fixed_service(w, ret->node));
     }
     if (w->has_replicas) {
-        ret->replica_rank = sim_replica_rank(w, ret->node);
+        sim_replica_facts(w, ret);
     }
     const struct cau_policy *policy = &w->scenario->coordinators[coordinator].options.policy;
 

@@ -218,21 +218,20 @@ void sim_promotion_init(struct sim_world *w)
     }
 }
 
-uint32_t sim_replica_rank(const struct sim_world *w, uint32_t node)
+void sim_replica_facts(const struct sim_world *w, struct cau_node_facts *facts)
 {
-    uint32_t best = 0;
-
-    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
+    for (uint32_t i = nodes(w)[facts->node].first_role; i != NONE; i = roles(w)[i].next) {
         const struct role *r = &roles(w)[i];
         const struct scenario_role *s = &w->scenario->roles[i];
 
         if (s->promotable && r->counted != 0 && !is_primary(r)) {
-            uint32_t rank = cau_replica_rank(r->scored || s->score < 0 ? s->score : -1);
+            sim_nsec monitor = sim_is_patroni(w) ? 0 : s->monitor; /* it keeps no old score */
 
-            best = rank > best ? rank : best;
+            cau_facts_add_replica(facts, service_at(w, s->service)->id,
+                                  r->scored || s->score < 0 ? s->score : -1,
+                                  (monitor + MS(1) - 1) / MS(1));
         }
     }
-    return best;
 }
 
 /* ---- who is promoted ---- */
