@@ -78,7 +78,8 @@ void check_all_online(struct sim_checker *c, const struct sim_world *world, sim_
     for (uint32_t i = 0;
          c->coordinators[c->run.holder].epoch > 1 && i < c->scenario->coordinator_count; i++) {
         const struct coordinator_state *other = &c->coordinators[i];
-        if (c->scenario->coordinators[i].start <= at && !other->has_run &&
+        bool has_started = c->scenario->coordinators[i].start <= at || other->launched_at > 0;
+        if (has_started && !other->has_run &&
             c->scenario->coordinators[c->run.holder].takeover != CAU_TAKEOVER_REFUSE) {
             return; /* this may be the takeover of a run that was never announced */
         }

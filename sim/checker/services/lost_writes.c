@@ -56,12 +56,30 @@ static bool has_unclean_primary(const struct sim_checker *c)
     return false;
 }
 
+/* Returns whether the agent has compared the copy with an unbanned replica that lags too. Writes
+ * are then lost whichever wins, and the model does not know which has more [SPEC 9.24]. */
+static bool has_won_among_lagging(const struct sim_checker *c, const struct sim_event *event)
+{
+    const struct scenario_service *service = &c->scenario->services[event->value];
+    bool compares = (service->protection & (CAU_PROTECT_ELECTION | CAU_PROTECT_VETO)) != 0;
+    for (uint32_t i = 0; compares && i < service->role_count; i++) {
+        struct sim_role_truth role;
+        sim_world_role(c->judge.world, service->roles[i], &role);
+        if (role.state == SIM_ROLE_RUNNING && role.node != event->node && !role.in_sync &&
+            !role.banned && c->judge.happened[SIM_REPLICATION_STALLED]) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void check_promotion(struct sim_checker *c, const struct sim_event *event,
                             const struct sim_role_truth *role)
 {
     const struct judged_copy *copy = &c->judged[event->node].copy;
     bool is_protected = (c->scenario->services[event->value].protection & CAU_PROTECT_BAN) &&
-                        copy->drained_as_replica && !role->waived;
+                        copy->drained_as_replica && !role->waived &&
+                        !has_won_among_lagging(c, event);
     if (is_protected && violates(c, RULE_S103, role->promoted_lagging && !copy->lost_writes)) {
         checker_violation(c, event->at,
                           "S103: the replica on %s is promoted before it has caught up",
