@@ -14,8 +14,8 @@
  * timeout or that of Corosync may have to pass before the cluster notices that. */
 #define UNNOTICED_FAILURE_MS 60000
 
-/* PAF gives this score to the latest copy before it fails the promotion of another. */
-#define ELECTED_SCORE 1000
+/* PAF gives this score to a replica before it fails its promotion in favor of a later copy. */
+#define REFUSED_SCORE 1
 
 /* The numbers of promoted copies. Each includes the next. */
 struct primaries {
@@ -29,7 +29,7 @@ struct survey {
     const struct cau_copies *copies;
     struct primaries primaries;
     uint32_t witness_rank; /* 1 + the best rank of the current candidates; 0: none runs */
-    bool has_rival;        /* a copy that is not outdated may be promoted, running or not */
+    bool has_refused;      /* a copy that is not outdated, running or not, has REFUSED_SCORE */
     cau_msec now;
 };
 
@@ -360,8 +360,7 @@ static void update_state(struct cau_copy_record *record, const struct survey *su
     adopt_ban(record, copy);
     note_lag(record, survey, copy);
     note_late_start(record, survey, copy);
-    bool is_compared = survey->witness_rank != 0 || copy->rank >= cau_replica_rank(ELECTED_SCORE);
-    if (record->state == CAU_COPY_CANDIDATE && !(survey->has_rival && is_compared)) {
+    if (record->state == CAU_COPY_CANDIDATE && survey->witness_rank == 0 && !survey->has_refused) {
         record->state = CAU_COPY_OUTDATED; /* it would win unopposed */
     }
     if (record->state == CAU_COPY_CURRENT || !can_catch_up(survey, record, copy)) {
@@ -464,8 +463,9 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copies 
             copy->rank >= survey.witness_rank) {
             survey.witness_rank = copy->rank + 1;
         }
-        survey.has_rival |=
-            records[i].state == CAU_COPY_CURRENT || records[i].state == CAU_COPY_INTERRUPTED;
+        survey.has_refused |=
+            copy->rank == cau_replica_rank(REFUSED_SCORE) &&
+            (records[i].state == CAU_COPY_CURRENT || records[i].state == CAU_COPY_INTERRUPTED);
     }
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];

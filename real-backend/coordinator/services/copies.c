@@ -103,6 +103,18 @@ static enum cau_fact measure_copy(const struct guard *guard, uint32_t index,
     return guard_replica_fact(guard, &guard->snapshot->services.list[index], instance->node);
 }
 
+/* A permanent score, such as PAF's, outlasts its instance. */
+static uint32_t find_rank(const struct snapshot *snapshot, const struct service *service,
+                          const struct service_instance *instance, const char *host)
+{
+    const struct cib_node *node = cib_find_node(&snapshot->cib, host);
+    CAU_OWNED char *name = xasprintf(CIB_SCORE_PREFIX "%s", service->primitive);
+    int64_t score = instance != NULL ? instance->score
+                    : node != NULL   ? cib_score(cib_get(node->attributes, name), -1)
+                                     : -1;
+    return score >= 0 ? cau_replica_rank(score) : 0;
+}
+
 static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, uint32_t index)
 {
     const struct snapshot *snapshot = guard->snapshot;
@@ -112,8 +124,7 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
     const struct service_instance *next =
         service_instance_on(services_find(&snapshot->planned, service->name), host->name);
     const struct ban *ban = bans_find(&snapshot->bans, service->name, host->name);
-    struct cau_copy copy = {.rank =
-                                own != NULL && own->score >= 0 ? cau_replica_rank(own->score) : 0,
+    struct cau_copy copy = {.rank = find_rank(snapshot, service, own, host->name),
                             .instance = guard_instance(guard, node, index),
                             .in_sync = (uint8_t)measure_copy(guard, index, own),
                             .online = (host->facts.member || host->rejoining) && host->facts.clean,

@@ -385,11 +385,13 @@ static void an_elected_copy_loses_its_ban(void)
     see_three(LAGS, LEADS, FOLLOWS);
     CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS), CAU_BAN_PROMOTION); /* it has no score */
     CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS_WITH(5)), CAU_BAN_NONE);
-    const struct cau_copy elected = LAGS_WITH(cau_replica_rank(1000));
-    CU_ASSERT_EQUAL(see_three(elected, DOWN, STOPPED), CAU_BAN_NONE); /* PAF refused the other */
-    CU_ASSERT_EQUAL(see_three(elected, DOWN, DOWN), CAU_BAN_PROMOTION);
+    const struct cau_copy refused = UP(.rank = cau_replica_rank(1));
+    const struct cau_copy failed = UP(.rank = cau_replica_rank(990));
+    const struct cau_copy first = LAGS_WITH(cau_replica_rank(1000)); /* PAF's most lagging one */
+    CU_ASSERT_EQUAL(see_three(first, DOWN, refused), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see_three(first, DOWN, COPY(.rank = refused.rank)), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 5, FOLLOWS), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see_three(LAGS_WITH(5), DOWN, STOPPED), CAU_BAN_PROMOTION); /* it has failed */
+    CU_ASSERT_EQUAL(see_three(first, DOWN, failed), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(ban_after_election("redis", 6, FOLLOWS), CAU_BAN_PROMOTION);
     const struct cau_copy leaving = UP(.instance = REPLICA, .is_excluded = true);
     CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, leaving), CAU_BAN_PROMOTION);
