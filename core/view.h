@@ -85,7 +85,7 @@ struct cau_node_facts {
     uint32_t mark_service;      /* as stored in its mark [SPEC 10] */
     uint32_t evidence_service;  /* that `evidence` is about, or 0 */
     uint16_t replica_monitor_s; /* the monitor interval of replica_service, in seconds */
-    uint16_t replicas;          /* unpromoted ones */
+    uint16_t replicas;          /* the number of its unpromoted replicas */
     uint16_t votes;
     uint8_t mark; /* enum cau_reason: as stored; CAU_WHY_NONE: no mark, and the next three are 0 */
     uint8_t mark_checks; /* as stored */

@@ -49,7 +49,8 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
     node->facts = *facts;
     cau_bans_take_facts(core, &before, &node->facts);
     if (facts->replicas > before.replicas) { /* it may just have started [SPEC 9.2] */
-        node->score_due_at = core->now + (cau_msec)facts->replica_monitor_s * 1000;
+        node->score_due_at = core->now + cau_msec_min((cau_msec)facts->replica_monitor_s * 1000,
+                                                      core->plan.policy.recover_limit_ms);
     }
     memset(node->facts.zero, 0, sizeof node->facts.zero); /* the digest covers it */
     core->unclean_count += !facts->clean;
