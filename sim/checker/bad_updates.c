@@ -136,8 +136,10 @@ static bool was_released(const struct sim_checker *c, uint32_t update)
 
 void checker_note_failure(struct sim_checker *c, const struct cau_record *record)
 {
-    /* A result also has that reason if a service failed on another node. */
-    bool is_own = record->transient || record->why != CAU_WHY_SERVICE_FAILED;
+    /* A result also has these reasons if a service or kernel failed on another node. */
+    bool has_booted = c->nodes[record->node].up_at > c->run.began_at;
+    bool is_own = record->transient || (record->why != CAU_WHY_SERVICE_FAILED &&
+                                        (record->why != CAU_WHY_KERNEL_FAILED || has_booted));
     bool blames = record->transient && (record->why == CAU_WHY_SERVICE_FAILED ||
                                         record->why == CAU_WHY_SERVICE_NOT_RECOVERED);
     for (uint32_t i = 0; blames && i < c->scenario->service_count; i++) {

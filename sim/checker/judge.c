@@ -168,7 +168,12 @@ static void check_none_crashed(struct sim_checker *c, const struct sim_event *ev
         bool is_awaited = judged->holds[FACT_DOWN] && judged->since[FACT_DOWN] == crashed_at &&
                           (event->at - left_at) / MS < policy->reboot_timeout_ms &&
                           result_of(c, c->run.holder, n)->overdue_at == 0;
-        if (violates(c, RULE_S68, is_awaited && judge_is_known(c, crashed_at, event->sent_at))) {
+        /* A journal may have a request to install that its coordinator has never sent. */
+        bool replayed = c->scenario->coordinators[c->run.holder].resumes &&
+                        c->turns[event->node].worked_at < c->run.locked_at;
+        if (violates_unless(c, RULE_S68,
+                            is_awaited && judge_is_known(c, crashed_at, event->sent_at),
+                            exempt_if(replayed, EXEMPT_JOURNAL_REPLAY))) {
             checker_violation(c, event->at, "S68: %s installs although the updated %s has crashed",
                               node_name(c, event->node), node_name(c, n));
         }

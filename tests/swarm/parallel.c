@@ -79,11 +79,12 @@ static struct verdict run_with(const struct scenario *given, const struct cau_de
     return verdict;
 }
 
-/* An update that impairs its node is a fault, even if that passes in time for a serial run. */
+/* An update that impairs a node or service is a fault, even if a serial run does not notice it. */
 static bool has_impairing_update(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->update_count; i++) {
-        if (scenario->updates[i].impairs != IMPAIRED_NONE) {
+        if (scenario->updates[i].impairs != IMPAIRED_NONE ||
+            scenario->updates[i].destabilize_count > 0) {
             return true;
         }
     }
