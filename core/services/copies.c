@@ -337,16 +337,18 @@ static void note_late_start(struct cau_copy_record *record, const struct survey 
     }
 }
 
-/* A replica may be promoted just as its drain begins. Beside another primary, a promotion is how a
- * copy catches up. A copy that lagged has not caught up by winning an election, because its rivals
- * may lag too. */
+/* A replica may be promoted just as its drain begins. Beside a working primary, a promotion is how
+ * a copy catches up. A copy that lagged has not caught up by winning an election, because its
+ * rivals may lag too. */
 static void note_promotion(struct cau_copy_record *record, const struct survey *survey,
                            const struct cau_copy *copy)
 {
     bool lacks_writes = record->state == CAU_COPY_OUTDATED ||
                         (record->state != CAU_COPY_CURRENT && record->was_behind);
-    record->promoted_outdated |= lacks_writes && !copy->drained && survey->primaries.listed == 1 &&
-                                 !survey->copies->service->score_proves_sync;
+    bool is_online = (copy->instance & CAU_INSTANCE_PROMOTED) && copy->online;
+    bool is_alone = is_online ? survey->primaries.online == 1 : survey->primaries.listed == 1;
+    record->promoted_outdated |=
+        lacks_writes && !copy->drained && is_alone && !survey->copies->service->score_proves_sync;
 }
 
 static void update_state(struct cau_copy_record *record, const struct survey *survey,
