@@ -160,8 +160,6 @@ static void on_result(struct sim_checker *c, const struct sim_world *world,
     if (op->lost_at != 0) {
         check_lost_result(c, op);
     }
-    /* The run cannot know that its request has never arrived. */
-    c->judged[op->node].ever_asked_to_install |= op->kind == CAU_ACT_INSTALL;
     switch (op->kind) {
     case CAU_ACT_SCAN:
         check_scan_access(c, op);
