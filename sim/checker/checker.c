@@ -178,7 +178,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
 {
     struct sim_checker *c = ctx;
     struct coordinator_state *state = &c->coordinators[coordinator];
-    if (record->type == CAU_REC_UPDATE_INSTALL_RESULT) {
+    if (record->type == CAU_REC_UPDATE_INSTALL_RESULT && c->judge.world != NULL) {
         c->judged[record->node].ever_asked_to_install = true; /* even if the request was lost */
     }
     if (record->type > CAU_REC_NODE_STATUS) {

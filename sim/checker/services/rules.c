@@ -223,9 +223,12 @@ static bool note_recovery(struct service_checker *c, const struct sim_world *wor
             struct sim_role_truth own;
 
             sim_world_role(world, e->own, &own);
-            /* In an administrator's standby, the instance can only come back on another node. */
-            bool moved = now.running >= e->before.running &&
-                         actual_node(world, node).standby == CAU_STANDBY_OTHER;
+            /* In an administrator's standby, or on a node that can host nothing, the instance can
+             * only come back on another node. S56 judges a loss of that capability. */
+            struct sim_node_truth host = actual_node(world, node);
+            bool moved =
+                now.running >= e->before.running &&
+                (host.standby == CAU_STANDBY_OTHER || host.impaired & 1u << IMPAIRED_HOSTING);
 
             if (moved || (own.state == SIM_ROLE_RUNNING && (own.in_sync || !e->own_in_sync))) {
                 e->own = CAU_NO_NODE;
