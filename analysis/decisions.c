@@ -121,6 +121,13 @@ static bool is_rejoining(const struct decisions_of_node *node, const char *line)
                         starts_with(node->lines[node->count - 1], "-> Scan")));
 }
 
+/* A former primary gets its ban with the view that shows its successor, before or after its own
+ * next step. The lifting of that ban is still compared. */
+static bool is_new_ban(const char *line)
+{
+    return starts_with(line, "-> Ban ") && ends_with(line, " ban=Promotion");
+}
+
 /* Not what a moment's chance decides: whether an operation's end or what it did is seen first, and
  * whether roles are still on the move, or members have yet to agree. Of what concerns the whole
  * cluster only the result: the lock is renewed as time passes. */
@@ -131,7 +138,7 @@ static bool counts(const struct decisions_of_node *node, const char *place, cons
     return strcmp(node->name, place) == 0 && !is_last && !well &&
            !ends_with(line, " why=NotIdle") && !ends_with(line, " why=Unsettled") &&
            !ends_with(line, " why=NodeBusy") && !is_service_wait(node, line) &&
-           !is_rejoining(node, line) &&
+           !is_rejoining(node, line) && !is_new_ban(line) &&
            (strcmp(place, CLUSTER) != 0 || starts_with(line, "result"));
 }
 
