@@ -106,6 +106,7 @@ static bool is_service_wait(const struct decisions_of_node *node, const char *li
     }
     return is_state(line, "Resuming", "ServiceRecovering") ||
            is_state(line, "Resuming", "ReplicaBehind") ||
+           is_state(line, "Suspending", "ServiceRecovering") ||
            is_state(line, "Suspending", "ServiceElecting");
 }
 
