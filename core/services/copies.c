@@ -48,6 +48,11 @@ static bool is_primary(const struct cau_copy *copy)
     return (copy->instance & CAU_INSTANCE_PROMOTED) || copy->failed_as_primary;
 }
 
+static bool is_online_primary(const struct cau_copy *copy)
+{
+    return (copy->instance & CAU_INSTANCE_PROMOTED) && copy->online;
+}
+
 static bool is_behind(const struct cau_copy *copy)
 {
     return (copy->instance & CAU_INSTANCE_BEHIND) || copy->in_sync == CAU_FACT_BAD;
@@ -63,7 +68,7 @@ static struct primaries count_primaries(const struct cau_copies *copies)
     struct primaries primaries = {0};
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];
-        bool is_online = (copy->instance & CAU_INSTANCE_PROMOTED) && copy->online;
+        bool is_online = is_online_primary(copy);
         bool is_displaced = copy->strands_follower && has_protection(copies, CAU_PROTECT_BUNDLE);
         primaries.listed += is_primary(copy);
         primaries.online += is_online;
@@ -345,8 +350,8 @@ static void note_promotion(struct cau_copy_record *record, const struct survey *
 {
     bool lacks_writes = record->state == CAU_COPY_OUTDATED ||
                         (record->state != CAU_COPY_CURRENT && record->was_behind);
-    bool is_online = (copy->instance & CAU_INSTANCE_PROMOTED) && copy->online;
-    bool is_alone = is_online ? survey->primaries.online == 1 : survey->primaries.listed == 1;
+    bool is_alone =
+        is_online_primary(copy) ? survey->primaries.online == 1 : survey->primaries.listed == 1;
     record->promoted_outdated |=
         lacks_writes && !copy->drained && is_alone && !survey->copies->service->score_proves_sync;
 }
