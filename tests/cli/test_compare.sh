@@ -1,7 +1,7 @@
 #!/bin/sh
 # `caucus compare`: equal runs are the same, and each of ten changes to a journal is reported.
 . tests/golden/rig.sh
-scenario=$PWD/scenarios/contoso-fc1.json
+scenario=$PWD/scenarios/contoso-fc1.json database=$PWD/tests/real/services/scores.json
 without_pictures
 cd "$tmp" || exit 1
 run a "$scenario"
@@ -48,8 +48,21 @@ incidental() { # STATE MEMBERS: a copy of the first record of that state, with t
 }
 incidental Suspending '"why":"Unsettled"'
 incidental Suspending '"attempt":2,"why":"ServiceElecting"'
+incidental Suspending '"why":"ServiceRecovering"'
 incidental Resuming '"why":"ServiceRecovering"'
 incidental Resuming '"attempt":2,"why":"ServiceRecovering"'
+
+# The moment of a ban is no decision either, but its lifting is.
+run db "$database"
+without_line() { # PATTERN EXIT-CODE
+    rm -rf changed
+    cp -R db changed
+    grep -v "$1" db/journal.ndjson | awk '{ sub(/"seq":[0-9]+/, "\"seq\":" NR - 1) } 1' >changed/journal.ndjson
+    want "fewer lines" [ "$(wc -l <changed/journal.ndjson)" -lt "$(wc -l <db/journal.ndjson)" ]
+    ends "$2" compare db changed
+}
+without_line '"action":{"kind":"Ban".*"mode":1' 0
+without_line '"action":{"kind":"Ban".*"node":[0-9],"target"' 1
 
 # Both timelines are in one picture; what is drawn on the way is in TMPDIR, and gone afterwards.
 TMPDIR=$PWD/nowhere ends 65 compare a slower --picture two.svg
