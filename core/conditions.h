@@ -25,6 +25,7 @@ static inline uint32_t cau_conditions_of(const struct cau_node_facts *facts,
     found |= cluster_maintenance || (facts->maintenance && !ours) ? CAU_CONDITION_MAINTENANCE : 0u;
     found |= facts->old_kernel ? CAU_CONDITION_OLD_KERNEL : 0u;
     found |= facts->restart_needed ? CAU_CONDITION_RESTART_NEEDED : 0u;
+    found |= cau_facts_show_last_writes(facts) ? CAU_CONDITION_LAST_WRITES : 0u;
     found |= marked ? CAU_CONDITION_MARKED : 0u;
     return facts->kind == CAU_KIND_MEMBER ? found : 0;
 }

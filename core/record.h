@@ -171,10 +171,11 @@ enum cau_condition {
     CAU_CONDITION_OLD_KERNEL = 1u << 6,
     CAU_CONDITION_RESTART_NEEDED = 1u << 7,
     CAU_CONDITION_MARKED = 1u << 8,
-    CAU_CONDITION_LOCKED_OUT = 1u << 9,  /* away, and older than every member [SPEC 5.8] */
-    CAU_CONDITION_UNFENCED = 1u << 10,   /* its fencing has failed [SPEC 9.21] */
-    CAU_CONDITION_BLOCKED = 1u << 11,    /* a member with a failed service that awaits a cleanup */
-    CAU_CONDITION_NOT_JOINED = 1u << 12, /* its machine answers, but it is no member */
+    CAU_CONDITION_LOCKED_OUT = 1u << 9,   /* away, and older than every member [SPEC 5.8] */
+    CAU_CONDITION_UNFENCED = 1u << 10,    /* its fencing has failed [SPEC 9.21] */
+    CAU_CONDITION_BLOCKED = 1u << 11,     /* a member with a failed service that awaits a cleanup */
+    CAU_CONDITION_NOT_JOINED = 1u << 12,  /* its machine answers, but it is no member */
+    CAU_CONDITION_LAST_WRITES = 1u << 13, /* it had a primary, whose successor has no proof */
 };
 
 /* The conditions of a node that is not in the cluster. It has at most one of them. */

@@ -37,9 +37,9 @@ static inline bool cau_ban_is_in_force(uint8_t ban)
 enum cau_ban_wait {
     CAU_BAN_WAIT_NONE, /* it does not run */
     CAU_BAN_WAIT_PRIMARY,
-    CAU_BAN_WAIT_CATCH_UP, /* it is measured to be behind */
-    CAU_BAN_WAIT_EVIDENCE, /* a measurement, or a fresh score */
-    CAU_BAN_WAIT_REBUILD,  /* it has skipped writes, so only a person can repair it */
+    CAU_BAN_WAIT_CATCH_UP,
+    CAU_BAN_WAIT_LIFT,    /* it has caught up, so its node is about to lift the ban */
+    CAU_BAN_WAIT_REBUILD, /* it has skipped writes, so only a person can repair it */
 };
 
 struct cau_node_facts {
@@ -51,13 +51,13 @@ struct cau_node_facts {
     cau_msec fenced_at; /* when the cluster last switched it off, UTC; 0 = not known to have */
     cau_msec monitor_failed_at; /* of monitor_failed, by the cluster's clock; 0 = not known */
     cau_msec failing_at;        /* likewise, of the latest failure of failing_service */
-    cau_msec ban_review_at;     /* a ban may change then without any event; or 0 */
-    uint32_t node;              /* index in the plan */
-    uint32_t roles;             /* roles active on it */
-    uint32_t roles_promoted;    /* those of them in the promoted role */
-    uint32_t roles_away;        /* roles drained from it by us and not yet back */
-    uint32_t feature_set;       /* CRM feature set of the running cluster software, as
-                                 * major * 10^6 + minor * 10^3 + patch; 0 = not known */
+    cau_msec ban_review_at;  /* a ban or `awaits_proof` may change then without any event; or 0 */
+    uint32_t node;           /* index in the plan */
+    uint32_t roles;          /* roles active on it */
+    uint32_t roles_promoted; /* those of them in the promoted role */
+    uint32_t roles_away;     /* roles drained from it by us and not yet back */
+    uint32_t feature_set;    /* CRM feature set of the running cluster software, as
+                              * major * 10^6 + minor * 10^3 + patch; 0 = not known */
     /* Services [SPEC 9]. Each service_* is the id of the first service of which it is true, or 0.
      * "Its note" is what the services looked like just before this run drained the node. */
     uint32_t role_fixed;       /* unmanaged or blocked, and active on it */
@@ -75,7 +75,9 @@ struct cau_node_facts {
     uint32_t banned_copy;      /* its copy on it has or needs a ban [SPEC 9.24] */
     uint32_t ban_due;          /* its copy on it has another ban than `ban_wanted` */
     uint32_t awaits_primary;   /* has no primary, and an outdated copy on it [SPEC 9.24] */
-    uint32_t promoted_outdated; /* its outdated copy on it has been promoted [SPEC 9.25] */
+    uint32_t awaits_proof;     /* had its primary on it, and has another without a proof so far */
+    uint32_t unproven_change;  /* likewise, but the proof is overdue [SPEC 9.25] */
+    uint32_t unprotected;      /* could lose writes if the node were updated [SPEC 9.26] */
     uint32_t service_monitored; /* promotable and in its note, with the longest monitor interval: */
     uint32_t monitor_ms;        /* its promotion scores may be this old */
     uint32_t replica_rank;      /* cau_replica_rank() of its best unpromoted replica; 0 = none */
@@ -126,6 +128,12 @@ struct cau_node_facts {
     bool inhibited;          /* a program on it blocks a shutdown [SPEC 2.16] */
     uint8_t zero[1];         /* in place of padding: facts are compared as bytes */
 };
+
+/* Returns whether the node has a former primary, whose last writes may exist only there. */
+static inline bool cau_facts_show_last_writes(const struct cau_node_facts *facts)
+{
+    return facts->unproven_change != 0 && facts->roles_promoted == 0;
+}
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.
  * Only the first 64 have one [SPEC 2.15]. */

@@ -226,9 +226,13 @@ foreach(row IN ITEMS rabbitmq rabbitmq-alone)
     caucus_test_long(real.databases_${row} 600 ALONE RUN real/databases.sh ${row}
         COVERS ${databases} ${node}/replication/rabbitmq tests/real/databases/rabbitmq.sh)
 endforeach()
-set(copies ${databases} core/services/copies core/services/agents ${coordinator}/services/copies ${coordinator}/bans
+set(copies ${databases} core/services/succession ${node}/copies/lift core/services/copies core/services/agents ${coordinator}/services/copies ${coordinator}/bans
     ${coordinator}/ban_request ${coordinator}/drain ${node}/cluster/ban ${node}/cluster/suspend
     tests/real/databases/outdated.sh)
+foreach(row IN ITEMS redis mysql mariadb paf)
+    caucus_test_long(real.handover_${row} 600 RUN real/handover.sh ${row}
+        COVERS ${copies} ${node}/copies/handover ${node}/cluster/pause ${coordinator}/copies/handover)
+endforeach()
 caucus_test_long(real.primary_crash_mysql 950 GATE RUN real/primary_crash.sh mysql COVERS ${copies})
 foreach(row IN ITEMS redis paf)
     caucus_test_long(real.primary_crash_${row} 1100 RUN real/primary_crash.sh ${row} COVERS ${copies})
@@ -308,6 +312,8 @@ foreach(mode IN ITEMS on strict)
 endforeach()
 caucus_test_patroni(crash_synchronous_on predicted_crash --synchronous on --nodes 3)
 caucus_test_patroni(crash_synchronous_strict crash --synchronous strict --nodes 3)
+caucus_test_patroni(lifted lifted --nodes 2 --etcd-hosts 3)
+caucus_test_patroni(burst burst --nodes 3)
 caucus_test_patroni(options options --nodes 3)
 caucus_test_patroni(hand_written hand_written --nodes 3)
 caucus_test_patroni(healthy_etcd_hosts healthy --nodes 2 --etcd-hosts 3)

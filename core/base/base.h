@@ -63,6 +63,9 @@ bool cau_service_others_out(const struct cau_core *core, const struct cau_node *
 bool cau_service_others_may_be_out(const struct cau_core *core, const struct cau_node *node);
 /* Does the policy ban outdated copies [SPEC 9.24]? */
 bool cau_bans_enabled(const struct cau_core *core);
+
+/* Returns a service whose change of primary may yet be proven, or 0 [SPEC 9.25]. */
+uint32_t cau_service_awaiting_proof(const struct cau_core *core);
 /* Does the failback wait until the node's services have recovered? [SPEC 9.6] */
 bool cau_failback_is_deferred(const struct cau_core *core, const struct cau_node *node);
 /* For a dry run: is the node's drain certain to be needed, and to be refused? [SPEC 1.6] */

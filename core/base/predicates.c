@@ -148,8 +148,21 @@ cau_msec cau_service_settles_at(const struct cau_core *core, const struct cau_no
     return peer != NULL ? score_trusted_at(node, peer) : CAU_NEVER;
 }
 
+uint32_t cau_service_awaiting_proof(const struct cau_core *core)
+{
+    for (uint32_t i = 0; core->bans.node_count > 0 && i < core->plan.node_count; i++) {
+        if (cau_node_at(core, i)->facts.awaits_proof != 0) {
+            return cau_node_at(core, i)->facts.awaits_proof;
+        }
+    }
+    return 0;
+}
+
 uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node)
 {
+    if (cau_service_awaiting_proof(core) != 0) {
+        return cau_service_awaiting_proof(core);
+    }
     if (node->facts.roles_promoted == 0 || !cau_drains_guarded(core)) {
         return 0;
     }

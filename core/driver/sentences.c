@@ -41,7 +41,7 @@ static const char *const list_note_sentence[] = {
     "the cluster had no quorum at the end of the run",
     "the nodes disagreed about membership or quorum at the end of the run",
     "an update broke a node, so a rollback follows automatically",
-    "a replica was promoted before it was seen to catch up, so recent writes may be lost",
+    "writes may be lost: a new primary is not proven to have all writes of the former one",
 };
 _Static_assert(1u << (ARRAY_SIZE(list_note_sentence) - 1) == CAU_NOTE_LAGGING_PROMOTED,
                "a sentence for each note");

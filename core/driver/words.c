@@ -139,10 +139,10 @@ _Static_assert(CAU_NOTE_LAGGING_PROMOTED == 1u << 23, "the last note is the last
 
 static const char *const list_condition[] = {
     "Down",          "ShutDown", "Unreachable", "Suspended", "Standby", "Maintenance", "OldKernel",
-    "RestartNeeded", "Marked",   "LockedOut",   "Unfenced",  "Blocked", "NotJoined",
+    "RestartNeeded", "Marked",   "LockedOut",   "Unfenced",  "Blocked", "NotJoined",   "LastWrites",
 };
-WORDS(condition, "condition", 13);
-_Static_assert(CAU_CONDITION_NOT_JOINED == 1u << 12, "the last condition is the last bit");
+WORDS(condition, "condition", 14);
+_Static_assert(CAU_CONDITION_LAST_WRITES == 1u << 13, "the last condition is the last bit");
 
 static const char *const list_pause[] = {
     [CAU_PAUSE_AUTO] = "Auto",

@@ -29,10 +29,18 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
     cau_op_sent(core, node, action->id);
 }
 
-/* No standby ends before the node's copies have the bans that they need [SPEC 9.24]. */
-static bool awaits_ban(const struct cau_node *node)
+/* A former primary may be overwritten when it rejoins, so a person must save it [SPEC 9.25]. */
+static bool must_stay_out(const struct cau_node *node)
 {
-    return node->facts.ban_due != 0 && node->facts.standby == CAU_STANDBY_OURS;
+    return cau_facts_show_last_writes(&node->facts) && node->facts.standby == CAU_STANDBY_OURS;
+}
+
+/* No standby ends before the node's copies have the bans that they need, and the primary that has
+ * replaced one of them has its proof [SPEC 9.24, 9.25]. */
+static bool awaits_copies(const struct cau_node *node)
+{
+    return must_stay_out(node) || ((node->facts.ban_due != 0 || node->facts.awaits_proof != 0) &&
+                                   node->facts.standby == CAU_STANDBY_OURS);
 }
 
 static bool is_back(const struct cau_core *core, const struct cau_node *node)
@@ -94,13 +102,17 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
         node->step.limit = !cau_is_there(node) ? CAU_NEVER
                            : node->facts.busy  ? busy_limit(core, node)
                                                : end;
-        if (core->now >= node->step.limit || (awaits_ban(node) && core->bans.refused)) {
+        if (must_stay_out(node)) {
+            node->service = node->facts.unproven_change;
+            cau_node_error(core, node, CAU_WHY_LAGGING_PROMOTED, ret);
+            cau_node_end_attempt(core, node, ret);
+        } else if (core->now >= node->step.limit || (awaits_copies(node) && core->bans.refused)) {
             resume_failed(core, node, ret);
         } else if (!cau_is_there(node)) {
             cau_node_set_reason(core, node, cau_guard_fault(node), ret);
         } else if (node->facts.busy) {
             cau_node_set_reason(core, node, CAU_WHY_NODE_BUSY, ret);
-        } else if (cau_lock_held(core) && !awaits_ban(node)) {
+        } else if (cau_lock_held(core) && !awaits_copies(node)) {
             cau_node_set_reason(core, node, CAU_WHY_NONE, ret);
             resume(core, node, ret);
         }
@@ -154,8 +166,9 @@ bool cau_resume_may_succeed(const struct cau_core *core, const struct cau_node *
     cau_msec since = cau_msec_max(node->since, core->own_start);
     bool stays_unsettled =
         !core->settled && core->now >= cau_msec_add(since, core->plan.policy.resume_limit_ms);
-    bool lacks_ban = awaits_ban(node) && (core->bans.refused || !core->quorate || stays_unsettled);
-    return cau_lock_held(core) && may_be && !lacks_ban;
+    bool lacks_ban =
+        awaits_copies(node) && (core->bans.refused || !core->quorate || stays_unsettled);
+    return cau_lock_held(core) && may_be && !lacks_ban && !must_stay_out(node);
 }
 
 /* A failed node that we suspended is resumed when it is reachable and clean and nothing is under
@@ -188,7 +201,7 @@ void cau_resume_failed_node(struct cau_core *core, struct cau_node *node, struct
         node->step.phase = CAU_PHASE_READY;
     } else if (node->step.phase == CAU_PHASE_PAUSE && core->now < node->step.limit) {
         return; /* it was refused a moment ago */
-    } else if (core->view_at >= node->barrier_at && !awaits_ban(node)) {
+    } else if (core->view_at >= node->barrier_at && !awaits_copies(node)) {
         if (node->epoch.resume_tries < CAU_LEFT_TRIES) {
             node->epoch.resume_tries++;
             resume(core, node, ret);

@@ -192,15 +192,13 @@ enum cau_reason cau_service_stop_for_fencing(struct cau_core *core, const struct
 
 void cau_service_check_promotion(struct cau_core *core, const struct cau_node *node)
 {
-    if (node->facts.promoted_outdated == 0 || (core->notes & CAU_NOTE_LAGGING_PROMOTED) ||
+    if (node->facts.unproven_change == 0 || (core->notes & CAU_NOTE_LAGGING_PROMOTED) ||
         !cau_lock_held(core) || core->state >= CAU_RUN_REPORTING) {
         return;
     }
     core->notes |= CAU_NOTE_LAGGING_PROMOTED;
     core->lock.tell = true;
-    if (core->plan.mode == CAU_MODE_RUN) {
-        cau_service_stop_run(core, CAU_WHY_LAGGING_PROMOTED, node->facts.promoted_outdated);
-    }
+    cau_service_stop_run(core, CAU_WHY_LAGGING_PROMOTED, node->facts.unproven_change);
 }
 
 static void check_failed_start(struct cau_core *core, struct cau_node *node,

@@ -81,13 +81,16 @@ static void fail_recovery(struct cau_core *core, struct cau_node *node, enum cau
     cau_node_error(core, node, why, ret);
 }
 
-/* A promotion score may be from before the restart until the service's monitor has run. */
+/* A promotion score may be from before the restart until the service's monitor has run. That
+ * matters only to a failback that moves a primary. A drain has a wait of its own [SPEC 9.2]. */
 static bool scores_are_fresh(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     const struct cau_node_facts *facts = &node->facts;
     cau_msec fresh_at = node->idle_since + facts->monitor_ms;
     bool was_awaited = node->step.failback_tries > 0 && !node->step.had_standby;
-    if (facts->monitor_ms == 0 || was_awaited || node->barrier_at >= fresh_at) {
+    bool may_promote =
+        core->plan.policy.failback == CAU_FAILBACK_IMMEDIATE && facts->roles_away > 0;
+    if (!may_promote || facts->monitor_ms == 0 || was_awaited || node->barrier_at >= fresh_at) {
         return true;
     }
     if (core->now < fresh_at) {

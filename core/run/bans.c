@@ -1,4 +1,5 @@
-/* Writes and lifts the bans of outdated copies, one at a time [SPEC 9.24].
+/* Writes the bans of outdated copies, one at a time, and deletes those that no longer ban a replica
+ * [SPEC 9.24]. Also waits for the proof of a change of primary [SPEC 9.25].
  *
  * services/copies.c decides which ban each copy needs, and the facts of its node name the next one
  * that differs. Nothing of this is stored: a successor finds the bans in the cluster. */
@@ -15,15 +16,15 @@ void cau_bans_forget(struct cau_core *core)
 
 static bool concerns_bans(const struct cau_node_facts *facts)
 {
-    return facts->banned_copy != 0 || facts->ban_due != 0;
+    return facts->banned_copy != 0 || facts->ban_due != 0 || facts->awaits_proof != 0;
 }
 
 void cau_bans_take_facts(struct cau_core *core, const struct cau_node_facts *before,
                          struct cau_node_facts *now)
 {
     if (!cau_bans_enabled(core)) {
-        now->banned_copy = now->ban_due = now->awaits_primary = now->promoted_outdated = 0;
-        now->ban_review_at = now->ban_wanted = now->ban_wait = 0;
+        now->banned_copy = now->ban_due = now->awaits_primary = 0;
+        now->ban_wanted = now->ban_wait = 0;
     }
     core->bans.node_count += (uint32_t)concerns_bans(now) - (uint32_t)concerns_bans(before);
 }
@@ -35,11 +36,12 @@ static bool may_write(const struct cau_core *core)
            core->quorate;
 }
 
-/* The ban of a promoted copy is the only record of the loss until the progress has it. */
+/* The ban of a promoted copy may be the only record of a loss until the progress has it. */
 static bool must_keep_record(const struct cau_core *core, const struct cau_node *node)
 {
     bool is_stored = !core->lock.tell && core->lock.op == 0 && core->lock.at == CAU_NEVER;
-    return node->facts.promoted_outdated == node->facts.ban_due && !is_stored;
+    return (core->notes & CAU_NOTE_LAGGING_PROMOTED) && node->facts.ban_wanted == CAU_BAN_NONE &&
+           !is_stored;
 }
 
 /* Begins with the node after the last one, so that a write that keeps failing starves no other. */
@@ -116,15 +118,21 @@ static cau_msec wait_limit(const struct cau_core *core, const struct cau_node_fa
     if (facts->ban_due != 0) {
         return core->bans.refused ? 0 : cau_msec_add(awaits_catch_up ? limit : 0, CAU_PROOF_MS);
     }
-    bool may_lift = facts->ban_wait == CAU_BAN_WAIT_EVIDENCE ||
-                    (facts->ban_wait == CAU_BAN_WAIT_CATCH_UP && awaits_catch_up) ||
-                    (facts->banned_copy != 0 && !core->idle);
-    return !may_lift ? 0 : awaits_catch_up ? limit : cau_msec_min(limit, CAU_PROOF_MS);
+    bool is_imminent = facts->ban_wait == CAU_BAN_WAIT_LIFT;
+    if ((is_imminent || facts->ban_wait == CAU_BAN_WAIT_CATCH_UP) && awaits_catch_up) {
+        return limit;
+    }
+    return is_imminent || (facts->banned_copy != 0 && !core->idle)
+               ? cau_msec_min(limit, CAU_PROOF_MS)
+               : 0;
 }
 
 bool cau_bans_are_awaited(struct cau_core *core, bool awaits_catch_up)
 {
     cau_msec limit = 0;
+    if (cau_service_awaiting_proof(core) != 0 && may_write(core)) {
+        return true; /* the fact ends by itself */
+    }
     for (uint32_t i = 0; core->bans.node_count > 0 && i < core->plan.node_count; i++) {
         limit =
             cau_msec_max(limit, wait_limit(core, &cau_node_at(core, i)->facts, awaits_catch_up));

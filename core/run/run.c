@@ -56,7 +56,10 @@ static void preflight(struct cau_core *core, struct cau_actions *ret)
         return;
     }
     if (core->plan.mode != CAU_MODE_RECOVER) {
-        why = preflight_refusal(core);
+        /* A run that may have begun must take the lock first, to find that out. */
+        bool is_new = core->plan.takeover == CAU_TAKEOVER_REFUSE && !core->touched;
+        core->stop_service = is_new ? cau_run_find_unprotected(core) : 0;
+        why = core->stop_service != 0 ? CAU_WHY_UNPROTECTED : preflight_refusal(core);
     }
     if (why != CAU_WHY_NONE) {
         cau_run_abort(core, why, ret);

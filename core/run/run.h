@@ -49,6 +49,9 @@ void cau_run_save_report(struct cau_core *core, struct cau_actions *ret);
 void cau_run_report(struct cau_core *core, struct cau_actions *ret);
 /* Is a node offline although require_all_nodes_online is set? [SPEC 1.5] */
 bool cau_run_lacks_required_node(const struct cau_core *core);
+/* Returns a service whose writes the update of some node could lose, or 0 [SPEC 9.26]. A run that
+ * has begun goes on, so that it can bring its nodes back, and refuses each such drain. */
+uint32_t cau_run_find_unprotected(const struct cau_core *core);
 void cau_run_end_recovery(struct cau_core *core, struct cau_actions *ret);
 void cau_run_locked(struct cau_core *core, struct cau_actions *ret);
 

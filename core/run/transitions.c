@@ -217,6 +217,17 @@ bool cau_run_lacks_required_node(const struct cau_core *core)
     return false;
 }
 
+uint32_t cau_run_find_unprotected(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node_facts *facts = &cau_node_at(core, i)->facts;
+        if (facts->unprotected != 0 && !cau_plan_node_at(core, i)->excluded) {
+            return facts->unprotected;
+        }
+    }
+    return 0;
+}
+
 /* The lock is ours. */
 /* Their facts may have come before the lock, when nothing is reported yet [SPEC 9.21]. */
 static void touch_nodes_in_need_of_help(struct cau_core *core)
@@ -236,7 +247,7 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         cau_service_check_promotion(core, cau_node_at(core, i));
     }
-    if (core->plan.mode == CAU_MODE_RUN && (core->notes & CAU_NOTE_LAGGING_PROMOTED)) {
+    if (core->notes & CAU_NOTE_LAGGING_PROMOTED) {
         cau_service_stop_run(core, CAU_WHY_LAGGING_PROMOTED, 0); /* a predecessor has stored it */
     }
     if (core->plan.mode == CAU_MODE_RECOVER) {
@@ -249,6 +260,9 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
         cau_emit_observe(core, ret);
     } else {
         cau_make_order(core);
+        if (cau_run_find_unprotected(core) != 0) {
+            cau_service_stop_run(core, CAU_WHY_UNPROTECTED, cau_run_find_unprotected(core));
+        }
         cau_marks_check_failing(core);
         cau_run_begin_scanning(core);
     }

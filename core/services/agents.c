@@ -38,6 +38,7 @@ static size_t length_without_suffix(const char *type, size_t length)
 static bool lists_type(const char *agents, const char *type)
 {
     size_t size = length_without_suffix(type, strlen(type));
+    bool has_provider = memchr(type, ':', size) != NULL;
     for (const char *start = agents, *at = agents;; at++) {
         bool ends = *at == ' ' || *at == '\0';
         if (ends && length_without_suffix(start, (size_t)(at - start)) == size &&
@@ -47,7 +48,7 @@ static bool lists_type(const char *agents, const char *type)
         if (*at == '\0') {
             return false;
         }
-        if (ends || *at == ':') {
+        if (ends || (*at == ':' && !has_provider)) {
             start = at + 1;
         }
     }
@@ -74,6 +75,13 @@ bool cau_agent_has(const char *agents, enum cau_agent_trait trait)
     return false;
 }
 
+bool cau_agent_guarantees_sync(const char *agents, bool is_measured)
+{
+    enum cau_evidence evidence = cau_agent_evidence(agents);
+    return (evidence == CAU_EVIDENCE_SCORE || evidence == CAU_EVIDENCE_STORAGE) &&
+           !(is_measured && cau_agent_has(agents, CAU_AGENT_STAND_IN));
+}
+
 enum cau_evidence cau_clone_evidence(const char *agents, bool promotable)
 {
     enum cau_evidence evidence = cau_agent_evidence(agents);
@@ -95,17 +103,28 @@ uint16_t cau_protection_of(const struct cau_replication_setup *setup)
     if (setup->several_primaries && !is_storage) { /* it may well catch up by its promotion too */
         return CAU_PROTECT_STOP;
     }
-    bool outranks = setup->outranks_primary || cau_agent_has(agents, CAU_AGENT_OUTRANKS_PRIMARY);
-    bool skips = cau_agent_has(agents, CAU_AGENT_SKIPS_WRITES);
-    return (
-        uint16_t)(CAU_PROTECT_BAN | (is_storage ? CAU_PROTECT_STORAGE : 0) |
-                  (outranks ? CAU_PROTECT_SCORE : 0) |
-                  (skips ? CAU_PROTECT_STOP | CAU_PROTECT_REBUILD : 0) |
-                  (setup->in_bundle ? CAU_PROTECT_STOP | CAU_PROTECT_BUNDLE : 0) |
-                  (cau_agent_has(agents, CAU_AGENT_COMPARES_COPIES) ? CAU_PROTECT_ELECTION : 0) |
-                  (cau_agent_has(agents, CAU_AGENT_VETOES_PROMOTION) ? CAU_PROTECT_VETO : 0) |
-                  (cau_agent_has(agents, CAU_AGENT_LIMITS_LAG) ? CAU_PROTECT_LAG_LIMIT : 0) |
-                  (cau_agent_has(agents, CAU_AGENT_ELECTS_ITSELF) ? CAU_PROTECT_STOP_UNFENCED : 0));
+    if (setup->in_bundle) { /* Pacemaker ignores a ban of promotion there */
+        return 0;
+    }
+    static const struct {
+        enum cau_agent_trait trait;
+        uint16_t protection;
+    } by_trait[] = {
+        {CAU_AGENT_OUTRANKS_PRIMARY, CAU_PROTECT_SCORE},
+        {CAU_AGENT_SKIPS_WRITES, CAU_PROTECT_STOP | CAU_PROTECT_REBUILD},
+        {CAU_AGENT_COMPARES_COPIES, CAU_PROTECT_ELECTION},
+        {CAU_AGENT_LIMITS_LAG, CAU_PROTECT_LAG_LIMIT},
+        {CAU_AGENT_ELECTS_ITSELF, CAU_PROTECT_STOP_UNFENCED},
+        {CAU_AGENT_SENDS_AT_SHUTDOWN, CAU_PROTECT_SHUTDOWN},
+        {CAU_AGENT_WITHDRAWS_SCORE, CAU_PROTECT_FRESH_SCORE},
+    };
+    unsigned protection = CAU_PROTECT_BAN | (is_storage ? CAU_PROTECT_STORAGE : 0) |
+                          (setup->outranks_primary ? CAU_PROTECT_SCORE : 0) |
+                          (setup->withdraws_score ? CAU_PROTECT_FRESH_SCORE : 0);
+    for (size_t i = 0; i < sizeof by_trait / sizeof *by_trait; i++) {
+        protection |= cau_agent_has(agents, by_trait[i].trait) ? by_trait[i].protection : 0u;
+    }
+    return (uint16_t)protection;
 }
 
 struct cau_client_recovery cau_agent_client_recovery(const char *agents)

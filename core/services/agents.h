@@ -7,7 +7,7 @@
 
 /* What shows that a replica is in sync. */
 enum cau_evidence {
-    CAU_EVIDENCE_NONE,     /* nothing: a switchover may lose writes */
+    CAU_EVIDENCE_NONE,     /* nothing, so its primary is not moved */
     CAU_EVIDENCE_SCORE,    /* the agent scores or promotes only replicas that are in sync */
     CAU_EVIDENCE_STORAGE,  /* Caucus measures it as storage [SPEC 1.3] */
     CAU_EVIDENCE_MEASURED, /* Caucus measures each replica */
@@ -59,14 +59,20 @@ enum cau_agent_trait {
     CAU_AGENT_JOINS_BY_PROMOTION = 1 << 21,
     /* An outdated copy is stopped without a primary, and needs a rebuild after any promotion. */
     CAU_AGENT_SKIPS_WRITES = 1 << 22,
-    /* After the primary's loss it compares the copies, so one that it prefers loses its ban. */
+    /* After the primary's loss it compares the copies, and gives a score to the latest. */
     CAU_AGENT_COMPARES_COPIES = 1 << 23,
     /* An outdated copy that runs alone is stopped until the lost primary has been fenced. */
     CAU_AGENT_ELECTS_ITSELF = 1 << 24,
-    /* It elects at the promotion, so with three copies a ban ends when the primary is lost. */
+    /* It fails the promotion of a replica once if another is ahead. */
     CAU_AGENT_VETOES_PROMOTION = 1 << 25,
     /* A failover skips a replica that lags too far, so one that keeps running gets no ban. */
     CAU_AGENT_LIMITS_LAG = 1 << 26,
+    /* A clean shutdown sends the last writes to the standbys, so a switchover needs no pause. */
+    CAU_AGENT_SENDS_AT_SHUTDOWN = 1 << 27,
+    /* It withdraws its score when it stops, so a returning replica's score counts at once. */
+    CAU_AGENT_WITHDRAWS_SCORE = 1 << 28,
+    /* With a probe, it stands in for a database that has no guarantee. */
+    CAU_AGENT_STAND_IN = 1 << 29,
 };
 
 /* How the outdated copies of a service are kept from replacing its primary, as a set of bits
@@ -75,12 +81,12 @@ enum cau_protection {
     CAU_PROTECT_BAN = 1 << 0,           /* their promotion is banned */
     CAU_PROTECT_STOP = 1 << 1,          /* they are stopped while no primary stays */
     CAU_PROTECT_STOP_UNFENCED = 1 << 2, /* CAU_AGENT_ELECTS_ITSELF */
-    CAU_PROTECT_BUNDLE = 1 << 3,        /* the ban of promotion is only a record there */
+    CAU_PROTECT_SHUTDOWN = 1 << 3,      /* CAU_AGENT_SENDS_AT_SHUTDOWN */
     CAU_PROTECT_REBUILD = 1 << 4,       /* CAU_AGENT_SKIPS_WRITES */
     CAU_PROTECT_ELECTION = 1 << 5,      /* CAU_AGENT_COMPARES_COPIES */
     CAU_PROTECT_SCORE = 1 << 6,         /* a measurement lifts no ban before the score is fresh */
     CAU_PROTECT_STORAGE = 1 << 7,       /* CAU_EVIDENCE_STORAGE */
-    CAU_PROTECT_VETO = 1 << 8,          /* CAU_AGENT_VETOES_PROMOTION */
+    CAU_PROTECT_FRESH_SCORE = 1 << 8,   /* CAU_AGENT_WITHDRAWS_SCORE */
     CAU_PROTECT_LAG_LIMIT = 1 << 9,     /* CAU_AGENT_LIMITS_LAG */
 };
 
@@ -92,15 +98,19 @@ struct cau_replication_setup {
     bool several_primaries;
     bool two_node_mode;    /* the agent's parameter */
     bool outranks_primary; /* known otherwise than by CAU_AGENT_OUTRANKS_PRIMARY */
+    bool withdraws_score;  /* likewise, by CAU_AGENT_WITHDRAWS_SCORE */
 };
 
-/* Returns a set of enum cau_protection; 0 if its copies need none. */
+/* Returns a set of enum cau_protection; 0 if its copies need none, or can have none. */
 uint16_t cau_protection_of(const struct cau_replication_setup *setup);
 
 /* `agents` is "ocf:heartbeat:pgsql", the type alone, or several of these separated by blanks, as
  * for a group. Of several, the best evidence and all traits count. */
 enum cau_evidence cau_agent_evidence(const char *agents);
 bool cau_agent_has(const char *agents, enum cau_agent_trait trait);
+
+/* Returns whether agents.def names a guarantee that a promoted copy has all writes. */
+bool cau_agent_guarantees_sync(const char *agents, bool is_measured);
 
 /* The evidence for a clone. Most of it exists either only with a primary, or only without. */
 enum cau_evidence cau_clone_evidence(const char *agents, bool promotable);

@@ -14,9 +14,6 @@
  * timeout or that of Corosync may have to pass before the cluster notices that. */
 #define UNNOTICED_FAILURE_MS 60000
 
-/* PAF gives this score to a replica before it fails its promotion in favor of a later copy. */
-#define REFUSED_SCORE 1
-
 /* The numbers of promoted copies. Each includes the next. */
 struct primaries {
     uint32_t listed;
@@ -28,8 +25,7 @@ struct primaries {
 struct survey {
     const struct cau_copies *copies;
     struct primaries primaries;
-    uint32_t witness_rank; /* 1 + the best rank of the current candidates; 0: none runs */
-    bool has_refused;      /* a copy that is not outdated, running or not, has REFUSED_SCORE */
+    bool has_current_candidate;
     cau_msec now;
 };
 
@@ -41,11 +37,6 @@ static bool has_protection(const struct cau_copies *copies, enum cau_protection 
 static bool is_running(const struct cau_copy *copy)
 {
     return (copy->instance & CAU_INSTANCE_RUNNING) != 0;
-}
-
-static bool is_primary(const struct cau_copy *copy)
-{
-    return (copy->instance & CAU_INSTANCE_PROMOTED) || copy->failed_as_primary;
 }
 
 static bool is_online_primary(const struct cau_copy *copy)
@@ -69,29 +60,24 @@ static struct primaries count_primaries(const struct cau_copies *copies)
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];
         bool is_online = is_online_primary(copy);
-        bool is_displaced = copy->strands_follower && has_protection(copies, CAU_PROTECT_BUNDLE);
-        primaries.listed += is_primary(copy);
+        primaries.listed += cau_copy_is_primary(copy);
         primaries.online += is_online;
-        primaries.staying += is_online && !copy->drained && !copy->will_be_demoted && !is_displaced;
+        primaries.staying += is_online && !copy->drained && !copy->will_be_demoted;
     }
     return primaries;
-}
-
-/* Returns whether the administrator's constraints allow its promotion. */
-static bool may_be_promoted(const struct cau_copy *copy)
-{
-    return !copy->is_excluded && !copy->is_replica_only;
 }
 
 /* An agent that holds an election may give no score before that. */
 static bool is_candidate_replica(const struct cau_copies *copies, const struct cau_copy *copy)
 {
-    return copy->online && is_running(copy) && !is_primary(copy) && may_be_promoted(copy) &&
+    return copy->online && is_running(copy) && !cau_copy_is_primary(copy) && !copy->is_excluded &&
+           !copy->is_replica_only &&
            (copy->rank > 0 || has_protection(copies, CAU_PROTECT_ELECTION));
 }
 
 /* Returns whether a replica lags, and could be the first choice while copy `drained` is drained or
- * banned. Before that ban, it must lag behind another replica. */
+ * banned. Before that ban, it must lag behind another replica. A better successor does not help in
+ * the drain of a primary, since it may fail in the switchover. */
 static bool could_win_lagging(const struct cau_copies *copies, uint32_t drained,
                               const struct cau_copy *copy)
 {
@@ -103,6 +89,7 @@ static bool could_win_lagging(const struct cau_copies *copies, uint32_t drained,
         has_better |= is_better;
         is_outranked |= is_better && i != drained && other->rank >= copy->rank;
     }
+    is_outranked &= !cau_copy_is_primary(&copies->list[drained]);
     return is_candidate_replica(copies, copy) && copy->ban == CAU_BAN_NONE && is_behind(copy) &&
            has_better && !is_outranked && !has_protection(copies, CAU_PROTECT_LAG_LIMIT);
 }
@@ -113,7 +100,8 @@ bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint
     assert(drained < copies->count && index < copies->count);
     const struct cau_copy *copy = &copies->list[index];
     if (!is_protected(copies->service) || !has_protection(copies, CAU_PROTECT_BAN) ||
-        is_primary(copy) || cau_ban_is_in_force(copy->ban) || count_primaries(copies).listed == 0) {
+        cau_copy_is_primary(copy) || cau_ban_is_in_force(copy->ban) ||
+        count_primaries(copies).listed == 0) {
         return false;
     }
     if (index == drained) {
@@ -123,8 +111,18 @@ bool cau_drain_bans_copy(const struct cau_copies *copies, uint32_t drained, uint
         return is_running(&copies->list[drained]) && could_win_lagging(copies, drained, copy);
     }
     /* Once the only running copy has stopped, any other that starts would be promoted. */
-    bool stops_last = is_primary(&copies->list[drained]) && copies->service->now.running == 1;
+    bool stops_last =
+        cau_copy_is_primary(&copies->list[drained]) && copies->service->now.running == 1;
     return arrives || (stops_last && copy->is_dormant);
+}
+
+bool cau_drain_hands_over_to(const struct cau_copies *copies, uint32_t drained, uint32_t index)
+{
+    const struct cau_copy *copy = &copies->list[index];
+    return cau_service_needs_handover(copies->service) &&
+           is_online_primary(&copies->list[drained]) && copy->in_service && is_running(copy) &&
+           !cau_copy_is_primary(copy) && !copy->is_excluded && !copy->is_replica_only &&
+           !cau_ban_is_in_force(copy->ban) && !cau_drain_bans_copy(copies, drained, index, false);
 }
 
 /* Returns whether a node that is gone may have had the last primary. That is open only for a
@@ -147,7 +145,7 @@ enum cau_hold cau_drain_holds_copy(const struct cau_copies *copies, uint32_t dra
     const struct cau_copy *copy = &copies->list[drained];
     bool may_start = copy->is_dormant || copy->is_planned ||
                      (copy->is_excluded && service->now.running < service->configured);
-    if (!is_protected(service) || is_running(copy) || is_primary(copy) || !may_start) {
+    if (!is_protected(service) || is_running(copy) || cau_copy_is_primary(copy) || !may_start) {
         return CAU_HOLD_NONE;
     }
     bool is_left_behind = count_primaries(copies).listed > 0 || may_have_lost_primary(copies);
@@ -163,53 +161,47 @@ static bool is_spare(const struct survey *survey, const struct cau_copy *copy)
     return copy->in_service && !copy->is_planned && service->now.running >= service->configured;
 }
 
-static bool has_skipped_writes(const struct survey *survey, const struct cau_copy *copy)
+static bool has_skipped_writes(const struct cau_service *service, const struct cau_copy *copy)
 {
-    return has_protection(survey->copies, CAU_PROTECT_REBUILD) && cau_ban_is_in_force(copy->ban) &&
+    return (service->protection & CAU_PROTECT_REBUILD) && cau_ban_is_in_force(copy->ban) &&
            copy->primary_changed;
 }
 
-static bool is_measured_behind(const struct cau_copy *copy)
-{
-    return is_behind(copy) && !(copy->instance & CAU_INSTANCE_UNANSWERED);
-}
-
 /* A ban of the instance stops the copy again, even if its start was already under way. */
-static bool can_catch_up(const struct survey *survey, const struct cau_copy_record *record,
-                         const struct cau_copy *copy)
+static bool can_catch_up(const struct cau_service *service, const struct cau_copy *copy)
 {
-    return is_running(copy) && copy->online && !copy->suspended && survey->primaries.online > 0 &&
-           copy->ban != CAU_BAN_INSTANCE && record->ban != CAU_BAN_INSTANCE &&
-           !has_skipped_writes(survey, copy);
+    return is_running(copy) && copy->online && !copy->suspended && copy->ban != CAU_BAN_INSTANCE &&
+           !has_skipped_writes(service, copy);
 }
 
 /* Without a measurement, the agent's score is the evidence. That can date from before the copy's
- * stop until its monitor has run. A measurement is enough for a copy that has missed no write. */
+ * stop until its monitor has run. */
+cau_msec cau_copy_sync_delay(const struct cau_service *service, const struct cau_copy *copy)
+{
+    if (!can_catch_up(service, copy) || is_behind(copy)) {
+        return CAU_NEVER;
+    }
+    bool needs_score = copy->in_sync != CAU_FACT_GOOD || (service->protection & CAU_PROTECT_SCORE);
+    return needs_score && !(service->protection & CAU_PROTECT_FRESH_SCORE) ? service->monitor_ms
+                                                                           : 0;
+}
+
+/* Only its node decides about a copy that has a ban. A measurement is enough for one that has
+ * missed no write. */
 static bool is_in_sync(const struct survey *survey, const struct cau_copy_record *record,
                        const struct cau_copy *copy)
 {
-    bool needs_score =
-        copy->in_sync != CAU_FACT_GOOD || (has_protection(survey->copies, CAU_PROTECT_SCORE) &&
-                                           record->state != CAU_COPY_INTERRUPTED);
-    return can_catch_up(survey, record, copy) && !is_behind(copy) &&
-           (!needs_score || survey->now >= record->score_fresh_at);
-}
-
-/* Once the primary is lost, an agent may compare an outdated replica with the current ones. */
-static enum cau_copy_state state_in_election(const struct survey *survey,
-                                             const struct cau_copy *copy)
-{
-    if (!copy->in_service || survey->witness_rank == 0 || survey->primaries.online > 0) {
-        return CAU_COPY_OUTDATED;
+    if (cau_ban_is_in_force(copy->ban) || record->ban == CAU_BAN_INSTANCE) {
+        return false;
     }
-    /* In a pair, the current replica is the former primary, of which no copy can be ahead. */
-    if (has_protection(survey->copies, CAU_PROTECT_VETO) &&
-        survey->copies->service->configured > 2) {
-        return CAU_COPY_CANDIDATE;
+    if (record->had_ban && copy->ban == CAU_BAN_NONE && !copy->suspended) {
+        return true;
     }
-    bool has_won = has_protection(survey->copies, CAU_PROTECT_ELECTION) &&
-                   survey->primaries.listed == 0 && copy->rank >= survey->witness_rank;
-    return has_won ? CAU_COPY_INTERRUPTED : CAU_COPY_OUTDATED;
+    cau_msec delay = cau_copy_sync_delay(survey->copies->service, copy);
+    bool has_missed_nothing =
+        record->state == CAU_COPY_INTERRUPTED && copy->in_sync == CAU_FACT_GOOD;
+    return survey->primaries.online > 0 && delay != CAU_NEVER &&
+           (delay == 0 || has_missed_nothing || survey->now >= record->score_fresh_at);
 }
 
 /* Returns whether another copy may have been the primary since this one's drain. Only a ban rules
@@ -234,10 +226,7 @@ static enum cau_copy_state state_of_replica(const struct survey *survey,
         return CAU_COPY_CURRENT; /* every replica looks disconnected while its primary stops */
     }
     if (record->state == CAU_COPY_OUTDATED) {
-        return state_in_election(survey, copy);
-    }
-    if (record->state == CAU_COPY_CANDIDATE) {
-        return has_primary ? CAU_COPY_OUTDATED : CAU_COPY_CANDIDATE;
+        return CAU_COPY_OUTDATED;
     }
     if (!has_primary) {
         return CAU_COPY_INTERRUPTED;
@@ -266,7 +255,7 @@ static enum cau_copy_state state_of_stopped(const struct survey *survey,
     if (is_spare(survey, copy)) {
         return CAU_COPY_UNSEEN;
     }
-    if (record->state == CAU_COPY_OUTDATED || record->state == CAU_COPY_CANDIDATE) {
+    if (record->state == CAU_COPY_OUTDATED) {
         return CAU_COPY_OUTDATED;
     }
     bool is_known = record->state != CAU_COPY_UNSEEN;
@@ -283,18 +272,6 @@ static enum cau_copy_state state_of_stopped(const struct survey *survey,
     uint32_t successors = copy->suspended || record->outlived_primary ? survey->primaries.listed
                                                                       : survey->primaries.online;
     return successors > 0 || record->was_behind ? CAU_COPY_OUTDATED : CAU_COPY_INTERRUPTED;
-}
-
-/* A ban that is only waiting to be lifted does not outdate its copy again. A drain's new ban of a
- * lagging replica does. */
-static void adopt_ban(struct cau_copy_record *record, const struct cau_copy *copy)
-{
-    bool is_new = !record->ban_is_due && is_behind(copy) && !is_primary(copy);
-    bool is_being_lifted = record->state == CAU_COPY_CURRENT && !is_new && !copy->suspended &&
-                           (is_running(copy) || is_primary(copy));
-    if (cau_ban_is_in_force(copy->ban) && !is_being_lifted) {
-        record->state = CAU_COPY_OUTDATED;
-    }
 }
 
 /* A missing answer counts too: a link that holds up replication also holds up its measurement.
@@ -342,52 +319,38 @@ static void note_late_start(struct cau_copy_record *record, const struct survey 
     }
 }
 
-/* A replica may be promoted just as its drain begins. Beside a working primary, a promotion is how
- * a copy catches up. A copy that lagged has not caught up by winning an election, because its
- * rivals may lag too. */
-static void note_promotion(struct cau_copy_record *record, const struct survey *survey,
-                           const struct cau_copy *copy)
-{
-    bool lacks_writes = record->state == CAU_COPY_OUTDATED ||
-                        (record->state != CAU_COPY_CURRENT && record->was_behind);
-    bool is_alone =
-        is_online_primary(copy) ? survey->primaries.online == 1 : survey->primaries.listed == 1;
-    record->promoted_outdated |=
-        lacks_writes && !copy->drained && is_alone && !survey->copies->service->score_proves_sync;
-}
-
 static void update_state(struct cau_copy_record *record, const struct survey *survey,
                          const struct cau_copy *copy)
 {
-    bool is_stopped = !is_running(copy) && !is_primary(copy);
+    bool is_stopped = !is_running(copy) && !cau_copy_is_primary(copy);
     if (was_blind(survey, record) && copy->suspended && !is_stopped &&
         record->state != CAU_COPY_OUTDATED) {
         record->state = CAU_COPY_UNSEEN;
     }
-    adopt_ban(record, copy);
+    if (cau_ban_is_in_force(copy->ban)) {
+        record->state = CAU_COPY_OUTDATED;
+    }
     note_lag(record, survey, copy);
     note_late_start(record, survey, copy);
-    if (record->state == CAU_COPY_CANDIDATE && survey->witness_rank == 0 && !survey->has_refused) {
-        record->state = CAU_COPY_OUTDATED; /* it would win unopposed */
-    }
-    if (record->state == CAU_COPY_CURRENT || !can_catch_up(survey, record, copy)) {
+    if (record->state == CAU_COPY_CURRENT || survey->primaries.online == 0 ||
+        !can_catch_up(survey->copies->service, copy)) {
         record->score_fresh_at = 0;
     } else if (record->score_fresh_at == 0) {
         record->score_fresh_at = survey->now + survey->copies->service->monitor_ms;
     }
-    if (is_primary(copy)) {
-        note_promotion(record, survey, copy);
+    if (cau_copy_is_primary(copy)) {
         record->state = CAU_COPY_CURRENT;
     } else if (is_running(copy)) {
         record->state = (uint8_t)state_of_replica(survey, record, copy);
     } else {
         record->state = (uint8_t)state_of_stopped(survey, record, copy);
     }
-    if (is_running(copy) && (is_primary(copy) || survey->primaries.staying > 0)) {
+    if (is_running(copy) && (cau_copy_is_primary(copy) || survey->primaries.staying > 0)) {
         /* A missing answer, as after the primary's crash, does not end a lag that was measured. */
-        record->was_behind =
-            !is_primary(copy) && (record->was_behind ? is_behind(copy) : is_measured_behind(copy));
+        record->was_behind = !cau_copy_is_primary(copy) && is_behind(copy) &&
+                             (record->was_behind || !(copy->instance & CAU_INSTANCE_UNANSWERED));
     }
+    record->had_ban = cau_ban_is_in_force(copy->ban);
     record->blind_since = 0;
     record->outlived_primary =
         !is_running(copy) && (record->outlived_primary || survey->primaries.listed == 0);
@@ -402,8 +365,9 @@ static bool must_stay_stopped(const struct survey *survey, const struct cau_copy
     }
     /* Until the lost primary is fenced, a copy that runs alone would elect itself for good. */
     bool is_stopping = copy->ban == CAU_BAN_INSTANCE && is_running(copy);
-    return has_protection(survey->copies, CAU_PROTECT_STOP_UNFENCED) && survey->witness_rank == 0 &&
-           survey->primaries.online == 0 && (survey->primaries.listed > 0 || is_stopping);
+    return has_protection(survey->copies, CAU_PROTECT_STOP_UNFENCED) &&
+           !survey->has_current_candidate && survey->primaries.online == 0 &&
+           (survey->primaries.listed > 0 || is_stopping);
 }
 
 static enum cau_ban choose_ban(const struct survey *survey, const struct cau_copy_record *record,
@@ -415,7 +379,7 @@ static enum cau_ban choose_ban(const struct survey *survey, const struct cau_cop
     if (record->state != CAU_COPY_OUTDATED) {
         return CAU_BAN_NONE;
     }
-    if (has_skipped_writes(survey, copy)) {
+    if (has_skipped_writes(survey->copies->service, copy)) {
         return (enum cau_ban)copy->ban;
     }
     if (must_stay_stopped(survey, copy)) {
@@ -438,15 +402,16 @@ static enum cau_ban_wait choose_wait(const struct survey *survey,
     if (!cau_ban_is_in_force(record->ban)) {
         return CAU_BAN_WAIT_NONE;
     }
-    if (has_skipped_writes(survey, copy)) {
+    if (has_skipped_writes(service, copy)) {
         return CAU_BAN_WAIT_REBUILD;
     }
-    if (!can_catch_up(survey, record, copy)) {
-        bool will_start = !is_running(copy) && copy->in_service && !copy->is_dormant;
-        return will_start && survey->primaries.online > 0 ? CAU_BAN_WAIT_CATCH_UP
-                                                          : CAU_BAN_WAIT_NONE;
+    if (survey->primaries.online > 0 && cau_copy_sync_delay(service, copy) != CAU_NEVER) {
+        return CAU_BAN_WAIT_LIFT;
     }
-    return is_measured_behind(copy) ? CAU_BAN_WAIT_CATCH_UP : CAU_BAN_WAIT_EVIDENCE;
+    bool will_start = !is_running(copy) && copy->in_service && !copy->is_dormant;
+    return (will_start || can_catch_up(service, copy)) && survey->primaries.online > 0
+               ? CAU_BAN_WAIT_CATCH_UP
+               : CAU_BAN_WAIT_NONE;
 }
 
 /* Galera needs no ban, because it elects no primary until all of its members run. */
@@ -463,16 +428,8 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copies 
     struct survey survey = {.copies = copies, .primaries = count_primaries(copies), .now = now};
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];
-        if (!copy->in_service || !may_be_promoted(copy)) {
-            continue;
-        }
-        if (records[i].state == CAU_COPY_CURRENT && is_candidate_replica(copies, copy) &&
-            copy->rank >= survey.witness_rank) {
-            survey.witness_rank = copy->rank + 1;
-        }
-        survey.has_refused |=
-            copy->rank == cau_replica_rank(REFUSED_SCORE) &&
-            (records[i].state == CAU_COPY_CURRENT || records[i].state == CAU_COPY_INTERRUPTED);
+        survey.has_current_candidate |= records[i].state == CAU_COPY_CURRENT && copy->in_service &&
+                                        is_candidate_replica(copies, copy);
     }
     for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];
@@ -487,18 +444,8 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copies 
         }
         record->ban_is_due =
             record->ban != copy->ban || (copy->ban_is_legacy && record->ban != CAU_BAN_WAIVED);
-        assert(!is_primary(copy) || record->ban == CAU_BAN_NONE);
+        assert(!cau_copy_is_primary(copy) || record->ban == CAU_BAN_NONE);
         assert(!cau_ban_is_in_force(record->ban) || record->state == CAU_COPY_OUTDATED);
-    }
-}
-
-void cau_copies_check_promotion(struct cau_copy_record *records, const struct cau_copies *copies)
-{
-    const struct survey survey = {.copies = copies, .primaries = count_primaries(copies)};
-    for (uint32_t i = 0; i < copies->count; i++) {
-        if (copies->list[i].online && is_primary(&copies->list[i])) {
-            note_promotion(&records[i], &survey, &copies->list[i]);
-        }
     }
 }
 
@@ -523,15 +470,8 @@ void cau_facts_add_copy(struct cau_node_facts *facts, uint32_t service,
         facts->banned_copy = service;
         facts->ban_wait = record->wait;
     }
-    cau_msec review_at =
-        record->wait == CAU_BAN_WAIT_EVIDENCE ? record->score_fresh_at : record->lag_counts_at;
-    if (review_at != 0) {
-        facts->ban_review_at = cau_msec_max(facts->ban_review_at, review_at);
-    }
+    facts->ban_review_at = cau_msec_max(facts->ban_review_at, record->lag_counts_at);
     if (record->wait == CAU_BAN_WAIT_PRIMARY && facts->awaits_primary == 0) {
         facts->awaits_primary = service;
-    }
-    if (record->promoted_outdated && facts->promoted_outdated == 0) {
-        facts->promoted_outdated = service;
     }
 }

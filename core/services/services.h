@@ -66,8 +66,12 @@ struct cau_service {
     bool elects_late;        /* by the option, or by what is known of its agent */
     bool scores_one_replica; /* its agent may score only one of several good replicas */
     bool score_proves_sync;  /* its agent never has an outdated copy promoted */
-    bool stateless;          /* its copies keep no data that matters */
-    bool electing;           /* cau_service_awaits_election() of it or of something that it needs */
+    bool may_lose_writes;    /* the option names it */
+    bool unmeasured;         /* nothing shows whether a replica is in sync */
+    bool in_bundle;
+    bool starts_alone; /* a member may serve before it joins, and then lose what it got */
+    bool stateless;    /* its copies keep no data that matters */
+    bool electing;     /* cau_service_awaits_election() of it or of something that it needs */
 };
 
 /* What a node's note records of one service. The backend stores each host's level beside it. */
@@ -89,6 +93,23 @@ bool cau_service_lacks_primary(const struct cau_service *service);
 /* With these counts, has its agent yet to choose a primary [SPEC 9.7]? */
 bool cau_service_awaits_election(const struct cau_service *service,
                                  const struct cau_counts *counts);
+
+/* Returns whether it has several copies, whose writes must not be lost. */
+bool cau_service_must_keep_writes(const struct cau_service *service);
+
+/* Why no run can keep the writes of a service [SPEC 9.26]. */
+enum cau_hazard {
+    CAU_HAZARD_NONE,
+    CAU_HAZARD_UNMEASURED,
+    CAU_HAZARD_BUNDLE,
+    CAU_HAZARD_STARTS_ALONE,
+};
+
+/* Returns why a node with the instance `own`, an enum cau_instance, must not be updated. */
+enum cau_hazard cau_service_hazard(const struct cau_service *service, uint8_t own);
+
+/* Returns whether its writes must be stopped before its primary moves [SPEC 9.27]. */
+bool cau_service_needs_handover(const struct cau_service *service);
 
 /* Does its ban keep it from counting as recovered? Storage may resynchronize for longer than a
  * node's turn lasts, and has a wait of its own [SPEC 1.3]. */

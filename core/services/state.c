@@ -31,6 +31,37 @@ bool cau_service_awaits_election(const struct cau_service *service, const struct
            counts->promoted == 0;
 }
 
+bool cau_service_must_keep_writes(const struct cau_service *service)
+{
+    return service->serves && service->configured > 1 && !service->stateless &&
+           !service->may_lose_writes;
+}
+
+enum cau_hazard cau_service_hazard(const struct cau_service *service, uint8_t own)
+{
+    if (!cau_service_must_keep_writes(service) || !(own & CAU_INSTANCE_RUNNING)) {
+        return CAU_HAZARD_NONE;
+    }
+    if (service->starts_alone) {
+        return CAU_HAZARD_STARTS_ALONE;
+    }
+    if (!service->promotable || service->score_proves_sync) {
+        return CAU_HAZARD_NONE;
+    }
+    if (service->in_bundle) {
+        return CAU_HAZARD_BUNDLE;
+    }
+    return service->unmeasured && (own & CAU_INSTANCE_PROMOTED) ? CAU_HAZARD_UNMEASURED
+                                                                : CAU_HAZARD_NONE;
+}
+
+bool cau_service_needs_handover(const struct cau_service *service)
+{
+    return service->promotable && cau_service_must_keep_writes(service) && !service->unmeasured &&
+           !service->score_proves_sync && (service->protection & CAU_PROTECT_BAN) &&
+           !(service->protection & CAU_PROTECT_SHUTDOWN);
+}
+
 bool cau_instance_awaits_lift(const struct cau_service *service, uint8_t instance)
 {
     return (instance & CAU_INSTANCE_BANNED) && !(service->protection & CAU_PROTECT_STORAGE);

@@ -82,6 +82,9 @@ enum cau_reason cau_drain_objection(const struct cau_service *service,
     if (drain->fixed) {
         return CAU_WHY_ROLE_FIXED;
     }
+    if (cau_service_hazard(service, drain->budget.own) != CAU_HAZARD_NONE) {
+        return CAU_WHY_UNPROTECTED;
+    }
     /* A service that is only on its way to some node is guarded too. */
     uint32_t running = service->now.running + service->planned.running + service->held.running;
     uint32_t promoted = service->now.promoted + service->planned.promoted + service->held.promoted;
@@ -127,6 +130,7 @@ static size_t precedence(const struct cau_drain_verdict *objection)
                                              CAU_WHY_COPY_WOULD_BE_LOST,
                                              CAU_WHY_SERVICE_WOULD_STOP,
                                              CAU_WHY_TOO_FEW_INSTANCES,
+                                             CAU_WHY_UNPROTECTED,
                                              CAU_WHY_ROLE_FIXED};
     /* An address may stop only because its database has no primary yet. It then ranks just below
      * the reasons for which a replica is waited for. */

@@ -173,6 +173,7 @@ void capture_fit_case(const struct snapshot *snapshot, const struct cau_options 
         known[count++] = services->list[i].parent;
     }
     fit_case(options->may_stop, options->may_stop_count, known, count);
+    fit_case(options->may_lose_writes, options->may_lose_writes_count, known, count);
     fit_case(options->elects_late, options->elects_late_count, known, count);
     cau_minimum_fit_case(options, known, count);
 }

@@ -405,6 +405,11 @@ static void append_replica(struct writer *writer, const struct role *role)
     append_flag(writer, "known_to_elect_late", service->elects_late, false);
     append_flag(writer, "stateless", service->stateless, false);
     append_flag(writer, "rejoins", rejoins(writer, service), true);
+    append_flag(writer, "in_bundle", service->kind == SERVICE_BUNDLE, false);
+    if (guard_server_minimum(writer->guard, service) > 0 &&
+        !guard_is_asynchronous(writer->guard, service, role->role->node)) {
+        capture_put_duration(&writer->json, "lag", 0);
+    }
     append_evidence(writer, service);
     append_flag(writer, "outranks_primary",
                 cau_agent_has(service->agent, CAU_AGENT_OUTRANKS_PRIMARY) &&

@@ -78,8 +78,9 @@ static void lost(struct link *link)
     op_broken(backend, link->node);
     background_broken(backend, link->node);
     needed_on_broken(backend, link->node);
+    handover_on_broken(backend, link->node);
     measure_discard(link);
-    link->recheck.n = 0;
+    link->recheck.n = link->lift_count = 0;
     backend->dirty = true;
 }
 
@@ -254,6 +255,7 @@ static void on_said(void *ctx, const struct wire_said *said)
     if (said->kind == WIRE_LOOKED) {
         take_look(link, &said->look);
     } else if (!op_said(link->backend, link->node, said) && !measure_on_reply(link, said) &&
+               !handover_on_reply(link->backend, link->node, said) && !lifts_on_reply(link, said) &&
                !recheck_on_reply(link, said) && !needed_on_reply(link->backend, link->node, said)) {
         background_said(link->backend, link->node, said);
     }
@@ -558,6 +560,7 @@ void real_backend_free(struct real_backend *backend)
         free(backend->links[i].node_state);
         free(backend->links[i].node_state_told);
         free(backend->links[i].away);
+        free(backend->links[i].lifts);
         free(backend->links[i].needed.detail);
         free(backend->links[i].needed.failed_stop);
         free(backend->links[i].measure.changes);

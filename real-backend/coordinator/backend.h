@@ -4,6 +4,8 @@
  *   op.c         an operation's course, from submit to its one result
  *   request.c    what an operation says to a helper, and what the answer means; request_plugin.c
  *   drain.c      SUSPEND and RESUME, with the service guard's verdict (guard.h)
+ *   services/handover.c   stops the writes of a primary before those move it
+ *   services/lifts.c      has each node lift the bans of its copies
  *   needed.c     whether a service that is down needs a drained node
  *   services/measure.c   what a node can do, before and after its update (capabilities.h)
  *   watch/recheck.c      the same again for each OBSERVE, after the node's turn
@@ -26,11 +28,20 @@
 
 enum op_step {
     OP_QUEUED,  /* not sent: nobody to send it to */
-    OP_WHAT_IF, /* SUSPEND: asked what would become of the roles */
+    OP_WHAT_IF, /* SUSPEND: asked what would become of the roles; it or RESUME awaits a handover */
     OP_SENT,
     OP_WATCHED, /* SUSPEND, RESUME: written, and what comes of it is looked at; GATE; SCAN: its pins
                    are being stored, or it awaits those of other nodes */
     OP_DONE,    /* its result waits to be taken */
+};
+
+/* The state of handover.c for one operation. */
+struct handover {
+    struct handover_job *jobs; /* one for each possible successor */
+    struct strv pauses;        /* the ids of their constraints */
+    char *note;                /* SUSPEND: of the services before anything was stopped */
+    uint32_t job_count;
+    bool is_used; /* the write that moves the primaries has been sent */
 };
 
 struct op {
@@ -56,7 +67,8 @@ struct op {
     bool pending;        /* and whether its END is still to come */
     uint64_t first_n;    /* of the request that gave first_offer */
     uint32_t update_count, asked_count, first_count;
-    uint32_t pin_count;      /* SCAN: in its latest request */
+    uint32_t pin_count; /* SCAN: in its latest request */
+    struct handover handover;
     struct real_child child; /* GATE: asks Prometheus and commands */
     enum op_step step;
     bool canceled;
@@ -118,6 +130,8 @@ struct link {
     struct needed needed;
     struct measure measure;
     struct recheck recheck;
+    struct lift *lifts; /* of lifts.c, in this session */
+    uint32_t lift_count;
     char *old_kernel; /* wire_describe_old_kernel() as last logged */
     char *inhibitors; /* by its latest report */
     char *down_why;   /* why its session has last ended or failed to start; NULL while it is up */
@@ -230,8 +244,30 @@ bool drain_suspend(struct real_backend *backend, struct op *op);
 bool drain_resume(struct real_backend *backend, struct op *op);
 /* The end of a SUSPEND's what-if, or of the probe after it. */
 void drain_on_what_if(struct real_backend *backend, struct op *op, const struct wire_said *reply);
+/* Sends the write of a SUSPEND or RESUME whose handover is ready. False: nobody can take it. */
+bool drain_on_handover(struct real_backend *backend, struct op *op);
 /* Fails an operation that would stop Corosync under an active dlm; false: it may go on. */
 bool drain_refuses_to_leave(struct real_backend *backend, struct op *op);
+
+/* ---- handover.c ---- */
+
+/* Both begin the handovers that the operation needs, and return false if it needs none. `node` is a
+ * position among the snapshot's nodes. */
+bool handover_before_drain(struct real_backend *backend, struct op *op, const struct guard *guard,
+                           uint32_t node);
+bool handover_before_failback(struct real_backend *backend, struct op *op, uint32_t node);
+/* False: the reply is to none of its requests. */
+bool handover_on_reply(struct real_backend *backend, uint32_t from, const struct wire_said *reply);
+void handover_on_broken(struct real_backend *backend, uint32_t node);
+/* Lets the writes resume at once, unless the primaries have been told to move. */
+void handover_call_off(struct real_backend *backend, const struct handover *handover);
+void handover_clear(struct handover *handover);
+
+/* ---- lifts.c ---- */
+
+/* To be called when the view may have changed. */
+void lifts_start(struct link *link, const struct guard *guard, const struct snapshot_node *node);
+bool lifts_on_reply(struct link *link, const struct wire_said *reply); /* false: not its own */
 
 /* ---- needed.c ---- */
 

@@ -8,13 +8,17 @@
 
 #define LEGACY_BAN_PREFIX BAN_LEGACY_PREFIX "ban."
 
-/* The agent mysql writes the new primary's host and position into a cluster property at each
- * promotion. Unlike the history of operations, that survives a fencing and a refresh. */
+const char *ban_find_promotion(const struct cib *cib, const struct service *service)
+{
+    CAU_OWNED char *name =
+        xasprintf("%s" BAN_PROMOTION_SUFFIX, service != NULL ? service->primitive : "");
+    const char *value = cib_get(cib->options, name);
+    return value != NULL ? value : "";
+}
+
 static uint32_t digest_promotion(const struct cib *cib, const struct service *service)
 {
-    CAU_OWNED char *name = xasprintf("%s_REPL_INFO", service != NULL ? service->primitive : "");
-    const char *value = cib_get(cib->options, name);
-    return cau_service_id(value != NULL ? value : "");
+    return cau_service_id(ban_find_promotion(cib, service));
 }
 
 char *ban_format_id(const struct ban *ban, const struct cib *cib, const struct service *service,

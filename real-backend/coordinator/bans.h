@@ -39,6 +39,9 @@ const struct ban *bans_find(const struct bans *bans, const char *service, const 
 char *ban_format_id(const struct ban *ban, const struct cib *cib, const struct service *service,
                     const char *node_id);
 
+/* Returns what the agent has published about the service's last promotion, or "". */
+const char *ban_find_promotion(const struct cib *cib, const struct service *service);
+
 /* Returns the name that the CIB's schema has for the promoted role. */
 const char *ban_promoted_role(const struct cib *cib);
 

@@ -35,6 +35,8 @@ static bool send_in_or_out(struct real_backend *backend, struct op *op, struct w
     request.node_id = node->id;
     request.away = (const char *const *)away.list;
     request.away_count = away.count;
+    request.pauses = (const char *const *)op->handover.pauses.list;
+    request.pause_count = op->handover.pauses.count;
     uint32_t actor = backend_speaker(backend);
     if (real_kinds[backend->options.cluster->kind].acts_on_node) {
         if (!real_view_reachable(backend->view, op->action.node)) {
@@ -170,7 +172,41 @@ static bool find_candidate(const struct guard *guard, const struct snapshot_node
     return streq(node->copy, guard->snapshot->patroni.leader) && (next != NULL || may_stop);
 }
 
-/* Asks the guard, then writes standby, note and bans. `after` is the what-if, or NULL. */
+/* Writes standby, note and bans. `after` is the what-if, or NULL. */
+static bool send_standby(struct real_backend *backend, struct op *op, const struct guard *guard,
+                         const struct snapshot_node *node, const struct services *after)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    struct link *link = &backend->links[op->action.node];
+    link->undrained = op->action.mode == CAU_PAUSE_NO_DRAIN;
+    cau_replace(&link->away, xstrdup(op->away));
+    if (!link->undrained && has_primary(snapshot, node->name, has_wal_senders)) {
+        cau_msec left = op->action.deadline - backend_now(backend);
+        struct wire_request request = {.verb = WIRE_DEMOTING, .limit_s = limit_seconds(left)};
+        link_send(link, &request); /* nobody waits for it: the drain is only slower without */
+    }
+    CAU_AT_END(ban_writes_clear) struct ban_writes bans = {0};
+    if (op->action.bans_copies) {
+        ban_writes_add_drain(&bans, guard, (uint32_t)(node - snapshot->nodes), after,
+                             backend_now(backend));
+    }
+    struct wire_pair move = {0};
+    bool may_stop = after != NULL || guard_is_single(snapshot);
+    bool has_move = real_kinds[snapshot->kind].acts_on_node
+                        ? find_candidate(guard, node, may_stop, &move)
+                        : after != NULL && find_trial_move(backend, op, node, &move);
+    return send_in_or_out(
+        backend, op,
+        (struct wire_request){.verb = WIRE_SUSPEND,
+                              .arguments = &move,
+                              .argument_count = has_move,
+                              .bans = bans.list,
+                              .ban_count = bans.count,
+                              .mode = link->undrained ? WIRE_MAINTENANCE : WIRE_STANDBY,
+                              .text = op->handover.note});
+}
+
+/* Asks the guard, and then begins the drain. */
 static bool judge_and_send(struct real_backend *backend, struct op *op,
                            const struct snapshot_node *node, const struct services *after)
 {
@@ -194,34 +230,12 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
         op_finish(op, CAU_RC_REFUSED, 0);
         return true;
     }
-    CAU_OWNED char *note = guard_note_print(&guard, node, after);
-    link->undrained = op->action.mode == CAU_PAUSE_NO_DRAIN;
+    cau_replace(&op->handover.note, guard_note_print(&guard, node, after));
     cau_replace(&op->away, roles_to_drain(snapshot, node));
-    cau_replace(&link->away, xstrdup(op->away));
-    if (!link->undrained && has_primary(snapshot, node->name, has_wal_senders)) {
-        cau_msec left = op->action.deadline - backend_now(backend);
-        struct wire_request request = {.verb = WIRE_DEMOTING, .limit_s = limit_seconds(left)};
-        link_send(link, &request); /* nobody waits for it: the drain is only slower without */
-    }
-    CAU_AT_END(ban_writes_clear) struct ban_writes bans = {0};
-    if (op->action.bans_copies) {
-        ban_writes_add_drain(&bans, &guard, (uint32_t)(node - snapshot->nodes), after,
-                             backend_now(backend));
-    }
-    struct wire_pair move = {0};
-    bool may_stop = after != NULL || guard_is_single(snapshot);
-    bool has_move = real_kinds[snapshot->kind].acts_on_node
-                        ? find_candidate(&guard, node, may_stop, &move)
-                        : after != NULL && find_trial_move(backend, op, node, &move);
-    return send_in_or_out(
-        backend, op,
-        (struct wire_request){.verb = WIRE_SUSPEND,
-                              .arguments = &move,
-                              .argument_count = has_move,
-                              .bans = bans.list,
-                              .ban_count = bans.count,
-                              .mode = link->undrained ? WIRE_MAINTENANCE : WIRE_STANDBY,
-                              .text = note});
+    bool moves = op->action.mode != CAU_PAUSE_NO_DRAIN && node->facts.standby == CAU_STANDBY_NO;
+    return (moves &&
+            handover_before_drain(backend, op, &guard, (uint32_t)(node - snapshot->nodes))) ||
+           send_standby(backend, op, &guard, node, after);
 }
 
 /* Is another drain between its what-if and the moment when the speaker's CIB shows its standby?
@@ -392,7 +406,7 @@ static bool follows_resume(const struct real_backend *backend, const struct op *
         bool called_off = op->canceled && self->action.mode == CAU_FAILBACK_NONE &&
                           op->action.mode != CAU_FAILBACK_LATER;
         if (op->action.kind == CAU_ACT_RESUME && op->action.node == self->action.node &&
-            !called_off && (op->step == OP_QUEUED || op->step == OP_SENT)) {
+            !called_off && op->step <= OP_SENT) {
             return true;
         }
     }
@@ -461,11 +475,30 @@ bool drain_resume(struct real_backend *backend, struct op *op)
         .clear = snapshot->constraints_left,
         .clear_failures = op->action.clear_failures && node->facts.member && node->facts.clean,
         .limit_s = limit_seconds(left)};
+    if (request.failback == WIRE_FAILBACK_FORCED && op->handover.job_count == 0 &&
+        handover_before_failback(backend, op, (uint32_t)(node - snapshot->nodes))) {
+        return true;
+    }
     if (!send_in_or_out(backend, op, request)) {
         return false;
     }
     real_view_spare(backend->view, op->action.node, false);
     return true;
+}
+
+/* ---- after a handover ---- */
+
+bool drain_on_handover(struct real_backend *backend, struct op *op)
+{
+    const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
+    if (node == NULL || op->action.kind == CAU_ACT_RESUME) {
+        return node != NULL && drain_resume(backend, op) && op->step == OP_SENT;
+    }
+    CAU_AT_END(guard_clear) struct guard guard;
+    CAU_AT_END(services_clear) struct services after = {0};
+    guard_init(&guard, real_view_rules(backend->view), real_view_snapshot(backend->view));
+    bool is_predicted = op->simulate != NULL && predict(&after, backend, op, node);
+    return send_standby(backend, op, &guard, node, is_predicted ? &after : NULL);
 }
 
 /* ---- dlm ---- */

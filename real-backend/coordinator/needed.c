@@ -161,6 +161,7 @@ void needed_move(struct real_backend *backend)
             continue;
         }
         measure_move(link, &guard, node);
+        lifts_start(link, &guard, node);
         failed_units_report(link, &guard, node);
         explain_connection(link, node);
         if (!explain_failed_stop(link, node)) {

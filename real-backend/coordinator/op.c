@@ -31,6 +31,7 @@ static void op_free(struct op *op)
     free(op->progress);
     free(op->away);
     free(op->simulate);
+    handover_clear(&op->handover);
     free(op);
 }
 
@@ -334,6 +335,7 @@ bool op_take(struct real_backend *backend, struct cau_event *ret)
     }
     *at = op->next;
     backend->given = op;
+    handover_call_off(backend, &op->handover);
     measure_on_operation(backend, op);
     if (op->action.kind == CAU_ACT_INSTALL) {
         real_view_stack_stopped(backend->view, op->action.node, false);

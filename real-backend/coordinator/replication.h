@@ -30,8 +30,13 @@ char *guard_member_need(const struct guard *guard, const struct service *service
 char *guard_risk(const struct guard *guard, const struct service *service);
 
 /* Lists the nodes whose member might accept writes before it joins the others; malloc'd, or NULL.
- * With an agent that starts members alone, these are all that have not reported otherwise. */
+ * With an agent that starts members alone, these are all that are in contact with the others, or
+ * cannot be measured, and have not reported a peer discovery. */
 char *guard_lone_starters(const struct guard *guard, const struct service *service);
+
+/* Returns why a run refuses the service, and the ways out; malloc'd. */
+char *guard_describe_hazard(const struct guard *guard, const struct service *service,
+                            enum cau_hazard hazard);
 
 /* Returns a node's report, or NULL if it does not answer. */
 const char *guard_report_of(const struct guard *guard, const char *node);
@@ -59,5 +64,9 @@ uint32_t guard_successor_minimum(const struct guard *guard, const struct service
 /* Do commits wait for replicas, of which the one on this node cannot be one? */
 bool guard_is_asynchronous(const struct guard *guard, const struct service *service,
                            const char *node);
+
+/* Does each commit wait for the replica on this very node? */
+bool guard_is_synchronous(const struct guard *guard, const struct service *service,
+                          const char *node);
 
 #endif

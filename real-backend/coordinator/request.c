@@ -5,6 +5,7 @@
 #include "real-backend/coordinator/ban_request.h"
 #include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/reply.h"
+#include "real-backend/coordinator/services/copies.h"
 #include "real-backend/node/plugin/plugin.h"
 
 #include <string.h>
@@ -84,7 +85,10 @@ static bool send_lock_write(struct real_backend *backend, struct op *op)
     if (op->action.lock_want.phase != CAU_LOCK_FREE && options->holder != NULL) {
         holder = options->holder(options->ctx);
     }
+    CAU_OWNED char *primaries =
+        copy_tracker_format(real_view_rules(backend->view)->copies, &op->action.lock_want);
     struct wire_request request = {.verb = WIRE_LOCK_WRITE,
+                                   .primaries = primaries,
                                    .expect = wire_lock(&op->action.lock_expect, expect),
                                    .want = wire_lock(&op->action.lock_want, want),
                                    .progress = wire_text(op->progress),
@@ -302,8 +306,8 @@ static void take_lock(struct real_backend *backend, struct op *op, const struct 
     }
     if (!read && said->code == CAU_RC_OK) {
         result->lock = op->action.lock_want;
-        backend->dirty =
-            backend->dirty || memcmp(&backend->run, &result->lock.run, sizeof backend->run) != 0;
+        backend->dirty = backend->dirty || *backend->key == '\0' ||
+                         memcmp(&backend->run, &result->lock.run, sizeof backend->run) != 0;
         backend->run = real_view_rules(backend->view)->run = result->lock.run;
         wire_key(op->action.owner, result->lock.epoch, backend->key);
     }

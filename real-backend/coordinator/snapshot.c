@@ -218,6 +218,7 @@ void snapshot_done(struct snapshot *snapshot)
     free(snapshot->progress);
     free(snapshot->holder);
     free(snapshot->marks);
+    free(snapshot->primaries);
     free(snapshot->with_promoted);
     free(snapshot->unwell);
     free(snapshot->absent_nodes);

@@ -75,6 +75,7 @@ struct snapshot {
     char *lock_text, *progress; /* as the store holds them; "" */
     char *holder;               /* who has the lock: base64, or "" */
     char *marks;                /* as stored, see marks/marks.h; or "" */
+    char *primaries;            /* as stored, see services/primaries.h; or NULL */
     char *absent_nodes;         /* voters in Corosync's nodelist that the CIB lacks; or NULL */
     uint32_t listed_votes;      /* of the whole nodelist */
     bool foreign_nodelist;      /* a saved corosync.conf seems to be another cluster's */

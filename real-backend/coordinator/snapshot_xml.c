@@ -365,6 +365,7 @@ static void read_config(struct snapshot *snapshot, const struct cib *cib)
     replace(&snapshot->progress, stored_value(cib, STORE_PROGRESS_ID));
     replace(&snapshot->holder, stored_value(cib, STORE_HOLDER_ID));
     replace(&snapshot->marks, stored_value(cib, STORE_MARKS_ID));
+    replace(&snapshot->primaries, stored_value(cib, STORE_PRIMARIES_ID));
     snapshot_read_request(&snapshot->request, stored_value(cib, STORE_REQUEST_ID),
                           stored_value(cib, STORE_ACK_ID));
     CIB_EACH(constraint, cib->constraints)
@@ -501,6 +502,10 @@ static void read_trees(struct snapshot *ret, const xmlNode *mon, const xmlNode *
 {
     ret->idle = !any_action(simulate);
     services_parse_status(&ret->services, mon);
+    for (uint32_t i = 0; i < ret->services.obstacle_count;
+         i++) { /* a handover is a part of a move */
+        ret->idle &= !starts_with(ret->services.obstacles[i].id, STORE_PAUSE);
+    }
     read_cib_nodes(ret);
     read_mon_nodes(ret, mon);
     read_status(ret);

@@ -20,6 +20,12 @@ groups:
         expr: caucus_service_failing_since_update == 1 and ignoring (service, node, run) caucus_services:latest
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.service }} has been failing on {{ $labels.node }} of {{ $labels.cluster }} since run {{ $labels.run }}; caucus status shows how to undo it."}
+      # A node lifts its ban without a coordinator, so only a later `caucus status` ends this alert.
+      - alert: CaucusCopyBanned
+        expr: caucus_service_copy_banned == 1 and ignoring (service, node) caucus_services:latest
+        for: 30m
+        labels: {severity: warning}
+        annotations: {summary: "The copy of {{ $labels.service }} on {{ $labels.node }} of {{ $labels.cluster }} was left with a ban, and cannot take over; see caucus status."}
       # Holds and exclusions are somebody's decision, and so only for information.
       - alert: CaucusUpdatesLeftOut
         expr: caucus_run_nodes_left_out{kind!~"held|excluded"} > 0 and ignoring (kind) caucus_run:latest

@@ -6,6 +6,8 @@
 #include "real-backend/node/cluster/document.h"
 #include "real-backend/node/cluster/local.h"
 #include "real-backend/node/cluster/role.h"
+#include "real-backend/node/copies/handover.h"
+#include "real-backend/node/copies/lift.h"
 #include "real-backend/node/look.h"
 #include "real-backend/node/patroni/store.h"
 #include "real-backend/node/patroni/turn.h"
@@ -31,6 +33,8 @@ const struct node_kind node_kinds[KIND_COUNT] = {
                                 [WIRE_SUSPEND] = node_suspend,
                                 [WIRE_RESUME] = node_resume,
                                 [WIRE_BAN] = node_ban,
+                                [WIRE_LIFT] = node_lift,
+                                [WIRE_HAND_OVER] = node_hand_over,
                                 [WIRE_WHAT_IF] = node_what_if,
                                 [WIRE_SETTLE] = node_rest,
                                 [WIRE_MEASURE] = node_measure,
@@ -64,6 +68,7 @@ const struct node_kind node_kinds[KIND_COUNT] = {
                               [WIRE_SUSPEND] = patroni_suspend,
                               [WIRE_RESUME] = patroni_resume,
                               [WIRE_BAN] = patroni_ban,
+                              [WIRE_LIFT] = patroni_lift,
                               [WIRE_MEASURE] = node_measure,
                               [WIRE_UPDATING] = patroni_set_excluded,
                               [WIRE_NODE_STATE] = patroni_set_node_state,

@@ -69,6 +69,13 @@ const char *storage_see(struct storage *storage, bool now)
     return storage->sentence;
 }
 
+bool storage_is_whole(void)
+{
+    CAU_OWNED char *drbd = ask_drbd(), *message = NULL;
+    return *drbd == '\0' && (!node_has("%s", STORAGE_PROBE) ||
+                             user_probe_run(STORAGE_PROBE, &message) == CAU_FACT_GOOD);
+}
+
 void storage_done(struct storage *storage)
 {
     user_probe_clear(&storage->probe);

@@ -21,6 +21,9 @@ struct storage {
 const char *storage_see(struct storage *storage, bool now);
 void storage_done(struct storage *storage);
 
+/* Measures it once, and waits for the answer. */
+bool storage_is_whole(void);
+
 /* What `drbdsetup status` says, or /proc/drbd of DRBD 8; malloc'd, "" = nothing is wrong. */
 char *storage_drbd9(const char *status);
 char *storage_drbd8(const char *proc);

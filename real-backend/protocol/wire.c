@@ -48,6 +48,8 @@ static const char *const verbs[] = {
     [WIRE_USES] = "Uses",
     [WIRE_DEDUPLICATE] = "Deduplicate",
     [WIRE_REMOVE] = "Remove",
+    [WIRE_HAND_OVER] = "HandOver",
+    [WIRE_LIFT] = "Lift",
 };
 _Static_assert(ARRAY_SIZE(verbs) == WIRE_VERBS, "a word for each verb");
 const struct cau_words wire_words_verb = {"verb", verbs, ARRAY_SIZE(verbs)};
@@ -157,6 +159,23 @@ static const struct cau_field ban_rows[] = {
 };
 static const struct cau_fields ban = WIRE_FIELDS(struct wire_ban, "ban", ban_rows);
 
+static const struct cau_field database_rows[] = {
+    PLAIN(struct wire_database, service, TEXT),
+    PLAIN(struct wire_database, group, TEXT),
+    PLAIN(struct wire_database, clone, TEXT),
+    PLAIN(struct wire_database, primary, TEXT),
+    PLAIN(struct wire_database, pause, TEXT),
+    PLAIN(struct wire_database, promotion, TEXT),
+    COUNTED(struct wire_database, dependents, TEXTS, dependent_count),
+    PLAIN(struct wire_database, term, UINT),
+    PLAIN(struct wire_database, monitor_ms, UINT),
+    PLAIN(struct wire_database, protection, UINT),
+    PLAIN(struct wire_database, is_measured, BOOL),
+    PLAIN(struct wire_database, needs_handover, BOOL),
+};
+static const struct cau_fields database =
+    WIRE_FIELDS(struct wire_database, "database", database_rows);
+
 static const char *const failbacks[] = {"Forced", "Later", "ByScore"};
 static const struct cau_words words_failback = {"failback", failbacks, ARRAY_SIZE(failbacks)};
 
@@ -205,6 +224,9 @@ static const struct cau_field request_rows[] = {
     PLAIN(struct wire_request, append, BOOL),
     PLAIN(struct wire_request, more, BOOL),
     PLAIN(struct wire_request, pieces, BOOL),
+    PLAIN(struct wire_request, primaries, TEXT),
+    COUNTED(struct wire_request, pauses, TEXTS, pause_count),
+    ROW(struct wire_request, database, STRUCT, .sub = &database),
 };
 const struct cau_fields wire_fields_request =
     WIRE_FIELDS(struct wire_request, "request", request_rows);

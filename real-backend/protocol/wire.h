@@ -84,6 +84,8 @@ enum wire_verb {
     WIRE_USES,        /* agents, limit_s: note "packages", those that the agents use; see uses.c.
                          Without agents, those whose own installation has failed */
     WIRE_REMOVE,      /* name: see removal.h */
+    WIRE_HAND_OVER,   /* key, node, database: note WIRE_NOTE_READY; see copies/handover.h */
+    WIRE_LIFT,        /* node, database, name (of the ban): see copies/lift.h */
     WIRE_VERBS
 };
 
@@ -147,6 +149,21 @@ struct wire_ban {
     uint32_t resource_count;
 };
 
+/* A promotable service, for the node of one of its replicas. */
+struct wire_database {
+    const char *service, *group, *clone; /* the ids of the primitive and of what contains it */
+    const char *primary;                 /* its node, or NULL */
+    const char *pause;                   /* the id for the constraint of node/cluster/pause.h */
+    const char *promotion;               /* see BAN_PROMOTION_SUFFIX */
+    const char *const *dependents;       /* the resources that need its primary */
+    uint32_t dependent_count;
+    uint32_t term;                   /* of the primary, as in cau_copy */
+    uint32_t monitor_ms, protection; /* as in cau_service */
+    bool is_measured, needs_handover;
+};
+
+#define WIRE_NOTE_READY "ready" /* the writes have stopped, and the replica has all of them */
+
 /* A resource or fence device, whose agent is to check it on this node. */
 struct wire_agent {
     const char *id;
@@ -192,6 +209,8 @@ struct wire_request {
     const char *holder;                   /* LOCK_WRITE: who has it, base64; NULL = as it was */
     const char *configuration;            /* SCRIPT: how it is confined, see confine.h */
     const char *marks; /* LOCK_WRITE: base64, see coordinator/marks/marks.h; NULL = as they were */
+    const char
+        *primaries; /* LOCK_WRITE: see coordinator/services/primaries.h; NULL = as they were */
     const char *marked_runs; /* RunIds that marks refer to, separated by blanks: keep their files */
     const struct wire_pair *suspects; /* SCAN with `marked`: plug-in -> NAME=VERSION */
     const char *const *away;
@@ -202,7 +221,9 @@ struct wire_request {
     const struct wire_agent *agents;
     const struct wire_ban *bans; /* SUSPEND, BAN */
     const char *const *lifts;    /* BAN: ids of constraints to delete after that */
-    uint32_t ban_count, lift_count, agent_count, suspect_count;
+    const char *const *pauses;   /* SUSPEND, RESUME: see node/cluster/pause.h */
+    struct wire_database database;
+    uint32_t pause_count, ban_count, lift_count, agent_count, suspect_count;
     uint32_t away_count, argument_count, pin_count, update_count;
     uint32_t limit_s; /* RESTART, RESUME: how long it is waited for; 0 = not said */
     uint8_t verb;     /* enum wire_verb */

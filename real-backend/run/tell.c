@@ -118,8 +118,7 @@ static void print_standby(const struct guard *guard, uint32_t index)
     CAU_TEXT(outdated);
     for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
         const struct cau_copy_record *copy = guard_copy(guard, index, i);
-        bool is_banned = cau_ban_is_in_force(copy->ban) && !copy->ban_is_due &&
-                         !(guard->rows[i].protection & CAU_PROTECT_BUNDLE);
+        bool is_banned = cau_ban_is_in_force(copy->ban) && !copy->ban_is_due;
         if (copy->state == CAU_COPY_OUTDATED && !is_banned) {
             cau_text_item(&outdated, ", ", "%s", guard->snapshot->services.list[i].name);
         }

@@ -44,7 +44,7 @@ enum campaign_event {
     CAMPAIGN_QUORUM_LOST,      /* for a moment no partition was quorate */
     CAMPAIGN_LEFT_SUSPENDED,   /* a node was left out of service by the run */
     CAMPAIGN_NOT_ENDED,        /* no coordinator brought it to an end */
-    CAMPAIGN_WRITES_LOST,      /* an outdated replica was promoted */
+    CAMPAIGN_WRITES_LOST,      /* by a promotion */
     CAMPAIGN_EVENTS
 };
 #define CAMPAIGN_EVENT_WORDS                                                                       \

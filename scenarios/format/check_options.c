@@ -183,6 +183,9 @@ int scn_check_options(const struct scenario *scenario, struct cau_options *optio
     why = why ? why
               : check_services(scenario, "elects_late", options->elects_late,
                                options->elects_late_count);
+    why = why != NULL ? why
+                      : check_services(scenario, "may_lose_writes", options->may_lose_writes,
+                                       options->may_lose_writes_count);
     why = why ? why : check_minimums(scenario, options);
     why = why ? why : check_rest(scenario, options);
     *reterr_why = why ? why : *reterr_why;

@@ -226,6 +226,9 @@ static bool lacks_state_copy(const struct scenario *scenario, char *name)
 
 bool scenario_lacks_refusal(const struct scenario *scenario, const cJSON *finding)
 {
+    if (streq(json_get_string(finding, "Reason", ""), "Unprotected")) {
+        return false;
+    }
     if (!streq(json_get_string(finding, "Reason", ""), "CopyWouldBeLost")) {
         return streq(json_get_string(finding, "Severity", ""), "Error") &&
                (json_get_bool(finding, "Refuses") || json_get_bool(finding, "Mandatory"));

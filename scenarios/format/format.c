@@ -268,9 +268,11 @@ static const struct scn_row role_rows[] = {
     KEY(scenario_role, in_sync, BOOL, YES),
     KEY(scenario_role, catch_up, DIST, SECONDS(0), .max = SIM_NEVER),
     KEY(scenario_role, catch_up_guessed, BOOL, NO),
+    KEY(scenario_role, lag, SPAN, OR_NONE(-1), .max = INT64_C(1000000000)),
     KEY(scenario_role, probed, BOOL, NO),
     KEY(scenario_role, unmeasured, BOOL, NO),
     KEY(scenario_role, starts_alone, BOOL, NO),
+    KEY(scenario_role, in_bundle, BOOL, NO),
     KEY(scenario_role, outranks_primary, BOOL, NO),
     KEY(scenario_role, rejoins, BOOL, YES),
     KEY(scenario_role, elects_late, BOOL, NO),
@@ -286,8 +288,8 @@ static const struct scn_table roles = {
     PACEMAKER_KEYS("size", "with_promoted", "movable", "parent", "members", "agent", "nodes",
                    "managed", "guarded", "migrate", "monitor", "on_fail", "migration_threshold",
                    "failure_timeout", "takes_over", "state_copy", "copy_stops_last", "unmeasured",
-                   "starts_alone", "outranks_primary", "elects_late", "stateless",
-                   "known_to_elect_late")};
+                   "starts_alone", "lag", "in_bundle", "outranks_primary", "elects_late",
+                   "stateless", "known_to_elect_late")};
 
 static const struct scn_row place_rows[] = {
     SEVERAL(scenario_place, moved, moved_count, TEXTS),

@@ -74,7 +74,7 @@ static uint64_t hash_guard(uint64_t hash, const struct cau_options *options)
 {
     static const char *const names[] = {"may_stop",           "elects_late",     "recover_limit",
                                         "stop_cluster_stack", "not_now_windows", "min_spare_votes",
-                                        "min_instances"};
+                                        "min_instances",      "may_lose_writes"};
     struct cau_options usual;
 
     cau_options_init(&usual);

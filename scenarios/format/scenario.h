@@ -283,6 +283,9 @@ uint32_t scenario_measured_minimum(const struct scenario *scenario, uint32_t ser
 /* Raises the measured minimums to what `options` require. Policies that are compared must share
  * them, or a lower min_instances would look safer. */
 void scenario_raise_measured_minimums(struct scenario *scenario, const struct cau_options *options);
+/* Returns how far a replica that is in sync is behind its primary. 0: commits wait for it. */
+sim_nsec scenario_replica_lag(const struct scenario *scenario, const struct scenario_role *role);
+
 /* Every name that may_stop and elects_late accept, some more than once: those of services, parents,
  * members and other_services. Returns their number; `ret` may be NULL. */
 uint32_t scenario_service_names(const struct scenario *scenario, const char **ret);

@@ -178,8 +178,8 @@ static void check_timeout(struct scn_reader *reader, const struct scn_at *at, co
 void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
     static const char *const replica_keys[] = {
-        "promote",          "demote",   "score", "rejoins", "elects_late", "known_to_elect_late",
-        "outranks_primary", "stateless"};
+        "promote",          "demote",    "score", "rejoins",  "elects_late", "known_to_elect_late",
+        "outranks_primary", "stateless", "lag",   "in_bundle"};
     struct scenario_role *role = element;
 
     if (!scenario_role_may_run(role, role->node)) {
@@ -290,10 +290,19 @@ static const char *find_differing_key(const struct scenario_role *a, const struc
     return a->guarded != b->guarded                           ? "guarded"
            : a->promotable != b->promotable                   ? "promotable"
            : a->stateless != b->stateless                     ? "stateless"
+           : a->in_bundle != b->in_bundle                     ? "in_bundle"
            : a->migration_threshold != b->migration_threshold ? "migration_threshold"
            : a->failure_timeout != b->failure_timeout         ? "failure_timeout"
            : a->client_recovery != b->client_recovery         ? "client_recovery"
                                                               : NULL;
+}
+
+sim_nsec scenario_replica_lag(const struct scenario *scenario, const struct scenario_role *role)
+{
+    if (scenario->patroni.given) { /* it promotes only a synchronous standby if it has any */
+        return scenario->patroni.synchronous_mode == SYNCHRONOUS_OFF ? SCENARIO_USUAL_LAG : 0;
+    }
+    return role->lag >= 0 ? role->lag : role->probed || role->unmeasured ? SCENARIO_USUAL_LAG : 0;
 }
 
 /* `last_on`: by node, 1 + the last service that was seen there. */
@@ -328,11 +337,16 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
     service->promotable = first->promotable;
     service->waits_for_copies = cau_agent_has(first->agent, CAU_AGENT_WAITS_FOR_COPIES);
     const char *agents = scenario->patroni.given ? "Patroni" : first->agent;
-    const struct cau_replication_setup setup = {.agents = agents,
-                                                .stateless = first->stateless,
-                                                .several_primaries = service->promoted_count > 1,
-                                                .outranks_primary = first->outranks_primary};
+    const struct cau_replication_setup setup = {
+        .agents = agents,
+        .in_bundle = first->in_bundle,
+        .withdraws_score = !first->probed && !first->unmeasured && !first->outranks_primary &&
+                           !cau_agent_guarantees_sync(agents, false),
+        .stateless = first->stateless,
+        .several_primaries = service->promoted_count > 1,
+        .outranks_primary = first->outranks_primary};
     service->protection = service->promotable ? cau_protection_of(&setup) : 0;
+    service->vetoes_promotion = cau_agent_has(first->agent, CAU_AGENT_VETOES_PROMOTION);
     service->scores_one_replica = cau_agent_has(first->agent, CAU_AGENT_SCORES_ONE_REPLICA);
     service->reports_minimum = cau_agent_has(first->agent, CAU_AGENT_REPORTS_MINIMUM);
     service->reports_need =

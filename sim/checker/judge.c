@@ -661,11 +661,9 @@ static void on_scan(struct sim_checker *c, uint32_t node)
  * other rules have seen it. */
 void judge_record(struct sim_checker *c, const struct cau_record *record)
 {
+    lost_writes_record(c, record);
     if (run_options(c)->what_if || run_options(c)->force_recovery) {
         c->judge.has_result = false;
-        if (record->type == CAU_REC_CLUSTER_RESULT && (record->notes & CAU_NOTE_LAGGING_PROMOTED)) {
-            c->judge.writes_lost_at = 0; /* the next run need not report it again */
-        }
         return;
     }
     if (record->transient || record->type == CAU_REC_NODE_RESULT) {
@@ -677,7 +675,6 @@ void judge_record(struct sim_checker *c, const struct cau_record *record)
         on_node_result(c, record);
     } else if (record->type == CAU_REC_CLUSTER_RESULT) {
         on_cluster_result(c, record);
-        lost_writes_check_result(c, record);
     } else if (record->conditions != 0) {
         c->judged[record->node].run.conditions = record->conditions;
     } else if (record->type == CAU_REC_NODE_STATUS && record->state == CAU_NODE_SCANNING) {

@@ -106,6 +106,7 @@ static void check_drain_result(struct sim_checker *c, const struct sim_world *wo
          i++) {
         bool refused = op->result->service == s->services[i].id &&
                        op->result->why != CAU_WHY_ROLE_FIXED &&
+                       op->result->why != CAU_WHY_UNPROTECTED &&
                        (forced || op->result->why != CAU_WHY_REPLICA_BEHIND);
         bool may_stop =
             forced || scenario_service_is_named(s, i, options->may_stop, options->may_stop_count);

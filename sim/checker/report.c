@@ -95,6 +95,11 @@ static void check_left(struct sim_checker *c, const struct sim_world *world, uin
 {
     const struct claim *claim = &c->turns[node].claim;
     const struct node_history *state = &c->nodes[node];
+    /* A former primary stays out while its successor lacks a proof [SPEC 9.25]. */
+    if (state->suspended && c->judged[node].copy.was_primary &&
+        (claim->why == CAU_WHY_LAGGING_PROMOTED || c->judge.promoted_without_evidence)) {
+        return;
+    }
     sim_nsec since = state->up_at > state->installed_at ? state->up_at : state->installed_at;
     bool unready = !actual->quorate || !actual->clean || actual->to_be_fenced || actual->busy ||
                    since > claim->at - SETTLED ||

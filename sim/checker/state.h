@@ -249,13 +249,10 @@ enum judged_fact {
 /* A node as the judge knows it. */
 struct judged_node {
     struct judged_copy {
-        sim_nsec caught_up_at; /* 0: it has never lagged */
-        bool lags, promoted, lost_writes;
-        bool primary_was_unclean; /* when it caught up */
-        bool drained;             /* by the current run, and it has not caught up since */
-        bool drained_as_replica;  /* likewise, beside a primary, by any run that writes bans */
-        bool awaits_successor;    /* it was drained as a primary, and no other is promoted yet */
-    } copy;                       /* its replica */
+        sim_nsec in_sync_since; /* beside a primary, although it is banned; or 0 */
+        bool lags, promoted, was_primary, lost_writes;
+        bool drained_as_replica; /* beside a primary, and it has not caught up since */
+    } copy;                      /* its replica */
     struct judged_run {
         sim_nsec crashed_at;  /* first, after the run had changed and returned it; or SIM_NEVER */
         const char *skipped;  /* the check that it has succeeded without, or NULL */
@@ -297,18 +294,18 @@ struct judge_state {
         uint32_t service, node;
     } migration;                  /* the first that the run's options do not allow to fail */
     sim_nsec migration_failed_at; /* the latest of all */
-    sim_nsec primary_left_at;     /* the latest demotion or loss of one */
-    sim_nsec writes_lost_at;      /* by the first promotion of a drained copy that lagged; or 0 */
+    struct cau_guid run;          /* that has the lock, or had it last */
+    struct cau_guid losing_run;   /* during which writes_lost_at was */
+    sim_nsec writes_lost_at;      /* by the first promotion that no result has reported; or 0 */
+    uint32_t losses;              /* promotions that have lost writes, of services that must not */
     sim_nsec lags_unbanned_since; /* the only replica that could be promoted; or 0 */
-    bool promoted_unmeasured;     /* a copy was promoted that may not have been seen to catch up */
-    bool left_unconfirmed;     /* the last run left a copy that the next must take for outdated */
-    bool promoted_unconfirmed; /* and the primary has changed since */
-    uint32_t failed_monitors;  /* in all runs */
-    uint32_t idle_windows;     /* since a node was last worked on or judged */
-    uint32_t takeovers;        /* in that time */
-    uint32_t holder;           /* the coordinator at locked_at */
-    bool idle_unsaved;         /* the last of idle_windows counts only once its rest is stored */
-    bool idle_window;          /* the current one counts for that */
+    bool promoted_without_evidence; /* at some time */
+    uint32_t failed_monitors;       /* in all runs */
+    uint32_t idle_windows;          /* since a node was last worked on or judged */
+    uint32_t takeovers;             /* in that time */
+    uint32_t holder;                /* the coordinator at locked_at */
+    bool idle_unsaved; /* the last of idle_windows counts only once its rest is stored */
+    bool idle_window;  /* the current one counts for that */
     bool has_result, observed, freed_by_holder;
     bool left_work; /* the run was not stopped, but ran out of time or withheld updates */
     bool happened[SIM_EVENTS]; /* by kind of event */
@@ -437,7 +434,7 @@ void check_unfinished_is_marked(struct sim_checker *c, uint32_t node, sim_nsec n
 
 /* services/lost_writes.c */
 void lost_writes_event(struct sim_checker *c, const struct sim_event *event);
-void lost_writes_check_result(struct sim_checker *c, const struct cau_record *result);
+void lost_writes_record(struct sim_checker *c, const struct cau_record *record);
 
 /* limits.c */
 bool checker_is_out(const struct sim_checker *c, uint32_t node, struct cau_guid owner);

@@ -51,7 +51,7 @@ void required_print_events(void)
          "a node ends as Failed or PartiallyFailed, or its update crashes it after the run"},
         {"quorum_lost", "at some moment of the run or its aftermath, no part of the cluster has "
                         "quorum, whether planned or not"},
-        {"writes_lost", "an outdated replica is promoted during the run or its aftermath"},
+        {"writes_lost", "a promotion loses writes, also by the usual lag after a crash"},
         {"left_suspended", "the run leaves a node out of service"},
         {"not_ended", "the coordinator dies, and no other one takes over"},
         {"longer:TIME",

@@ -11,8 +11,9 @@ uint32_t sim_rival_notes_find(const struct sim_host *host)
 {
     const struct sim_event_log *log = &host->play->event_log;
     uint32_t notes = 0;
-    if (sim_world_stale_promotion(host->play->stage.world) != CAU_NO_NODE) {
-        notes |= CAU_NOTE_LAGGING_PROMOTED;
+    const struct sim_world *world = host->play->stage.world;
+    for (uint32_t i = 0; i < sim_world_scenario(world)->service_count; i++) {
+        notes |= sim_world_losses(world, i) > 0 ? CAU_NOTE_LAGGING_PROMOTED : 0u;
     }
     for (size_t i = 0; i < log->count; i++) {
         if (log->events[i].kind == SIM_QUORUM_LOST &&

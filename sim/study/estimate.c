@@ -93,6 +93,8 @@ static void add_events(struct sim_estimate *estimate, const struct result *resul
     add(&estimate->overrun, measure_of(MEASURE_OVERRUN, result) > 0, strata, index);
     add(&estimate->outlasts_trace, result->of[RESULT_PAST_TRACE] > 0, strata, index);
     add(&estimate->services_lost, result->of[RESULT_SERVICES_LOST] > 0, strata, index);
+    add(&estimate->lag_lost, result->lost_only_lag, strata, index);
+    add(&estimate->outdated_promoted, measure_of(MEASURE_WRITES_LOST, result) > 0, strata, index);
     add(&estimate->broken, result->of[RESULT_VIOLATIONS] > 0, strata, index);
     add(&estimate->any, events != 0, strata, index);
     add(&estimate->down_before, unsound, strata, index);
@@ -160,7 +162,8 @@ static void visit_counts(struct sim_estimate *estimate, uint32_t requirement_cou
     struct sim_count *const single[] = {
         &estimate->any,         &estimate->aborted,          &estimate->services_lost,
         &estimate->down_before, &estimate->no_quorum_before, &estimate->broken,
-        &estimate->died,        &estimate->overrun,          &estimate->outlasts_trace};
+        &estimate->died,        &estimate->overrun,          &estimate->outlasts_trace,
+        &estimate->lag_lost,    &estimate->outdated_promoted};
     for (size_t i = 0; i < ARRAY_SIZE(single); i++) {
         visit(single[i], &estimate->strata);
     }

@@ -69,6 +69,7 @@ struct sim_estimate {
     struct sim_count possible[SIM_REQUIREMENTS_MAX];
     struct sim_count any; /* of the events */
     struct sim_count aborted, services_lost, overrun, outlasts_trace;
+    struct sim_count lag_lost, outdated_promoted; /* the two kinds of CAMPAIGN_WRITES_LOST */
     struct stop_counts stop_counts;
     struct stops stops; /* the commonest of those */
     /* Runs that began with a node down, or without quorum; and the events of all other runs. */

@@ -441,6 +441,7 @@ static bool rewrite_roles(const struct reader *reader)
         hide_handle(&role->note);
         hide_handle(&role->timer_policy);
         hide_handle(&role->timer_sync);
+        hide_handle(&role->timer_lift);
         hide_handle(&role->timer_score);
         hide_handle(&role->timer_failure);
     }
@@ -465,6 +466,7 @@ static void rewrite_coordinator(const struct reader *reader, uint32_t index)
     if (index != reader->coordinator) {
         *c = (struct coord){.cut = c->cut, .run = c->run};
         CLEAR(copy_records(copy) + (size_t)index * w->copy_count, w->copy_count);
+        CLEAR(successions(copy) + (size_t)index * w->database_count, w->database_count);
         CLEAR(flying(copy) + index * count, count);
         CLEAR(known(copy) + index * count, count);
         CLEAR(touched(copy) + index * w->node_words, w->node_words);
@@ -482,6 +484,10 @@ static void rewrite_coordinator(const struct reader *reader, uint32_t index)
         sim_time_shift(&records[i].score_fresh_at, reader->clock);
         sim_time_shift(&records[i].blind_since, reader->clock);
         sim_time_shift(&records[i].lag_counts_at, reader->clock);
+    }
+    for (uint32_t i = 0; i < w->database_count; i++) {
+        sim_time_shift(&successions(copy)[index * w->database_count + i].proof_due_at,
+                       reader->clock);
     }
     rename_rings(w, &c->view);
     rename_rings(w, &c->told);

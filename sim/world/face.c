@@ -101,6 +101,11 @@ uint32_t sim_world_stale_promotion(const struct sim_world *w)
     return NONE;
 }
 
+uint32_t sim_world_losses(const struct sim_world *w, uint32_t service)
+{
+    return services(w)[service].losses;
+}
+
 bool sim_world_update_offered(const struct sim_world *w, uint32_t node, uint32_t update)
 {
     return sim_update_offered(w, node, update);
@@ -129,6 +134,8 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .waived = r->ban == CAU_BAN_WAIVED,
                                    .needs_rebuild = r->primary_changed,
                                    .promoted_lagging = r->promoted_lagging,
+                                   .has_evidence = r->follows_shutdown ||
+                                                   (r->follows != 0 && r->follows + 1 == r->term),
                                    .goes_home = r->go_home,
                                    .demotion = r->demotion};
 }

@@ -340,6 +340,7 @@ static void kill_coordinator(struct sim_world *w, uint32_t fault, uint32_t node,
 /* A way was cut or healed: flows begin or cease to stall. */
 static void ways_changed(struct sim_world *w, bool cut)
 {
+    sim_replication_disturb(w);
     w->ways_moved = true;
     sim_settle_in(w, cut ? w->scenario->detection : w->scenario->join);
     for (uint32_t i = 0; i < w->ops_used; i++) {

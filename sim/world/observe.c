@@ -240,6 +240,9 @@ static void take_facts(struct sim_world *w, uint32_t coordinator, uint32_t obser
         if (coords(w)[coordinator].has_copy_facts) {
             sim_copies_facts(w, coordinator, ret);
         }
+        if (w->has_hazards && !coords(w)[coordinator].is_rival) {
+            sim_hazard_facts(w, coordinator, ret);
+        }
         if (!coords(w)[coordinator].is_rival) {
             sim_baseline_facts(w, coordinator, ret);
         }

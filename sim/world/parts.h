@@ -377,6 +377,12 @@ void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t obser
 void sim_copies_facts(const struct sim_world *w, uint32_t coordinator,
                       struct cau_node_facts *facts);
 /* Writes the bans that go with a SUSPEND, just before the standby begins. */
+/* Sets the fact `unprotected`. */
+void sim_hazard_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts);
+/* Stores the writer's records of the primaries, or clears them with the lock. */
+void sim_copies_lock_written(struct sim_world *w, const struct op *o);
+/* Describes a replica as its own node sees it. */
+struct cau_copy sim_copy_describe_locally(struct sim_world *w, uint32_t role);
 void sim_copies_drain(struct sim_world *w, const struct op *o);
 /* Can a drain, resume or ban take effect? Patroni's are files on the node, which must answer. */
 bool sim_can_mark_node(const struct sim_world *w, uint32_t coordinator, uint32_t node);
@@ -619,5 +625,23 @@ void sim_waiting_looked_at(struct sim_world *w, uint32_t role);
 
 /* Makes the set of restless roles complete. */
 void sim_waiting_wake_all(struct sim_world *w);
+
+/* services/positions.c */
+/* Returns whether a replica receives writes: a primary runs, and can reach it. */
+bool sim_replica_is_fed(const struct sim_world *w, uint32_t role);
+/* Returns whether the replica cannot fall behind now, because writes are stopped or wait for it. */
+bool sim_writes_wait_for(const struct sim_world *w, uint32_t role);
+/* Call these just before a replica becomes a primary, or ceases to be one. */
+void sim_positions_promote(struct sim_world *w, uint32_t role);
+void sim_positions_demote(struct sim_world *w, uint32_t role);
+/* Call this when a node has gone down, or the network has changed. */
+void sim_replication_disturb(struct sim_world *w);
+
+/* services/lifters.c */
+/* Has the node of each banned copy that the coordinator reaches watch that copy. */
+void sim_lifters_start(struct sim_world *w, uint32_t coordinator, uint32_t service);
+void sim_lifters_end(struct sim_world *w, uint32_t node);
+void sim_lifters_renew(struct sim_world *w);
+void sim_lifter_timer(struct sim_world *w, uint32_t role);
 
 #endif

@@ -68,6 +68,7 @@ static void down(struct sim_world *w, uint32_t node)
     sim_agent_node_down(w, node);
     stack_ends(w, node, false);
     sim_roles_of_node_down(w, node);
+    sim_lifters_end(w, node);
     sim_touch(w, node);
 }
 
@@ -93,6 +94,7 @@ void sim_power_hang(struct sim_world *w, uint32_t node)
     sim_agent_node_down(w, node);
     stack_ends(w, node, false);
     sim_roles_of_node_down(w, node);
+    sim_lifters_end(w, node);
     sim_touch_all(w);
     sim_happen_node(w, SIM_HUNG, node, 0);
     kill_coordinators(w, node);

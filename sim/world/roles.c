@@ -175,6 +175,7 @@ void sim_roles_init(struct sim_world *w)
                                     .note = NONE,
                                     .timer_policy = NONE,
                                     .timer_sync = NONE,
+                                    .timer_lift = NONE,
                                     .timer_score = NONE,
                                     .timer_failure = NONE,
                                     .leader = sim_role_find_leader(w->scenario, i),
@@ -562,6 +563,7 @@ void sim_roles_run(struct sim_world *w)
     }
     if (w->has_replicas) {
         sim_promotion_run(w, active);
+        sim_lifters_renew(w);
     }
     if (sim_is_patroni(w)) {
         sim_patroni_renew(w);

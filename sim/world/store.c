@@ -262,6 +262,7 @@ static void lock_write(struct sim_world *w, uint32_t op)
         sim_marks_apply(w, o->coordinator); /* while the baselines still apply */
     }
     sim_baseline_lock_written(w, o);
+    sim_copies_lock_written(w, o);
     coords(w)[o->coordinator].lock_mark = o->want.phase == CAU_LOCK_HELD ? value.mark : 0;
     sim_op_finish(w, op, CAU_RC_OK);
     tell(w);

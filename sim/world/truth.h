@@ -15,9 +15,9 @@
 #define SIM_TRUTH_H
 
 #include "core/quorum/majority.h"
-#include "core/services/copies.h"
 #include "core/services/hosts.h"
 #include "core/services/incidents.h"
+#include "core/services/succession.h"
 #include "sim/world/chance.h"
 #include "sim/world/set.h"
 #include "sim/world/world.h"
@@ -58,6 +58,7 @@ enum timer_kind {
     TIMER_STOPPED,  /* node: the stops for its lack of quorum are done */
     TIMER_POLICY,   /* subject = role: may go home */
     TIMER_SYNC,     /* subject = role: the replica has caught up */
+    TIMER_LIFT,     /* subject = role: its node lifts its ban */
     TIMER_SCORE,    /* subject = role: its promotion score follows */
     TIMER_FAILURE,  /* subject = role: an update makes its monitor fail */
     TIMER_EXPIRY,   /* subject = service, node: its failure timeout is over */
@@ -232,10 +233,11 @@ struct role {
     uint32_t away_from; /* drained from there by us and not yet back */
     uint32_t bound_for; /* it has stopped for a move to that node, and could not start yet */
     uint32_t leader;    /* the promoted role that it began with and goes with, or NONE */
-    uint32_t note, timer_policy, timer_sync, timer_score, timer_failure;
-    uint32_t stalls;    /* faults that keep this replica from receiving writes */
-    uint32_t catch_ups; /* how many times were drawn for its catch-up */
-    uint8_t phase;      /* enum replica_phase */
+    uint32_t note, timer_policy, timer_sync, timer_score, timer_failure, timer_lift;
+    uint32_t term, follows; /* these two and follows_shutdown as in cau_copy */
+    uint32_t stalls;        /* faults that keep this replica from receiving writes */
+    uint32_t catch_ups;     /* how many times were drawn for its catch-up */
+    uint8_t phase;          /* enum replica_phase */
     bool in_sync, scored;
     bool was_primary, replaced; /* since its last start; and another one has been promoted since */
     bool broken_off; /* its node went down during its start or stop, and is not missed yet */
@@ -258,7 +260,10 @@ struct role {
     uint8_t ban;            /* enum cau_ban, on the node where it began */
     bool outranks;          /* it has started with a higher score than the primary */
     bool had_no_score;      /* by the mark of its node: see cau_note_lacks_score() */
-    bool promoted_lagging;  /* this and the next as in sim_role_truth */
+    bool trails;            /* it lacks the last writes of the latest primary, by its usual lag */
+    bool follows_shutdown;
+    bool has_lifter;       /* its node watches it, to lift its ban */
+    bool promoted_lagging; /* this and the next as in sim_role_truth */
     uint8_t demotion;
     bool is_synchronous;     /* Patroni lists it as the primary or a synchronous standby */
     bool is_failsafe_member; /* it ran when Patroni's primary last reached etcd */
@@ -293,8 +298,12 @@ struct service {
     uint32_t noted;      /* in the baselines of so many nodes */
     uint32_t row;        /* in noted_counts, or NONE */
     uint32_t first_copy; /* if it is promotable: its place among the copy_records */
+    uint32_t succession; /* likewise, among the successions */
     uint32_t current;    /* instances that could really serve, whatever their scores say */
-    uint32_t minimum;    /* of instances; with fewer, its clients see an outage */
+    uint32_t terms;      /* promotions so far */
+    uint32_t losses;     /* those of them that have lost writes */
+    struct cau_primary stored_primary; /* with the lock */
+    uint32_t minimum;                  /* of instances; with fewer, its clients see an outage */
     bool failed;
     bool absent;           /* deleted, or not yet added */
     bool available;        /* it is guarded, and absent or up with its minimum of instances */
@@ -443,14 +452,16 @@ struct sim_world {
         at_compared, at_stranded, at_supposed, at_noted_services, at_noted_nodes, at_noted_counts,
         at_noted_hosts, at_described, at_hosts, at_instances, at_planned_hosts, at_failures,
         at_records, at_summary, at_harmful, at_copies, at_earlier_records, at_copy_records,
-        at_prospects;
+        at_successions, at_prospects;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
     uint32_t op_capacity, ops_used, op_free, hash_size;
     uint32_t fault_nodes;
     uint32_t harmful_count;
-    uint32_t copy_count; /* promotable roles */
+    uint32_t copy_count;     /* promotable roles */
+    uint32_t database_count; /* promotable services */
+    bool has_hazards;        /* some service may be refused [SPEC 9.26] */
     uint32_t timer_settle_soon;
     uint32_t timer_window;
     struct patroni patroni;
@@ -478,6 +489,7 @@ struct sim_world {
     uint32_t obstacles; /* what can be in a coordinator's way: active faults, and nodes that do not
                            let everybody in */
     bool roles_dirty, idle, look_dirty;
+    bool follows_lift;         /* the cluster has not been idle since a node lifted its ban */
     bool ahead;                /* sim_world_steps may go on to the next moment */
     struct cau_guid noted_run; /* whose baselines the nodes have, */
     bool notes_count;          /* and whether that run holds the lock or rests */
@@ -542,6 +554,7 @@ TABLE(instances, uint8_t)                      /* per (row of a service, node): 
 TABLE(planned_hosts, struct cau_levels)        /* of all nodes, while a note is written */
 TABLE(copies, struct cau_copy)                 /* of one service, while their records are updated */
 TABLE(earlier_records, struct cau_copy_record) /* likewise */
+TABLE(successions, struct cau_succession)      /* per (coordinator, promotable service) */
 TABLE(copy_records, struct cau_copy_record)    /* per (coordinator, promotable role) */
 TABLE(failures, uint8_t) /* per (node, service), if starts can fail: START_FAILED, .. */
 TABLE(records, struct service_record) /* likewise */

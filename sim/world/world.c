@@ -36,6 +36,7 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     for (size_t i = 0; i < all; i++) {
         counted += sim_baseline_has_counts(&s->services[i]);
         w->copy_count += s->services[i].promotable ? s->services[i].role_count : 0;
+        w->database_count += s->services[i].promotable;
     }
     w->has_service_events = scenario_has_service_events(s);
     w->starts_can_fail = w->has_service_events || scenario_starts_can_fail(s);
@@ -58,6 +59,8 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->at_earlier_records = reserve(size, w->copy_count, sizeof(struct cau_copy_record));
     w->at_copy_records =
         reserve(size, (size_t)s->coordinator_count * w->copy_count, sizeof(struct cau_copy_record));
+    w->at_successions = reserve(size, (size_t)s->coordinator_count * w->database_count,
+                                sizeof(struct cau_succession));
     w->at_failures = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(uint8_t));
     w->at_records = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(struct service_record));
 }
@@ -86,7 +89,7 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     }
     /* Of each node: eight timers and two settlings; of each operation two notes, and work that has
      * ended; of each fault and node one to come and one to heal, with its settling. */
-    size_t note_count = 64 + 16 * n + 4 * (size_t)s->role_count + 3 * op_count + 4 * f * (n + 1) +
+    size_t note_count = 64 + 16 * n + 5 * (size_t)s->role_count + 3 * op_count + 4 * f * (n + 1) +
                         s->request_count + count_failure_timers(s);
     w->op_capacity = (uint32_t)op_count;
     w->hash_size = (uint32_t)hash_size;
@@ -431,6 +434,8 @@ static void role_note(struct sim_world *w, uint32_t role, enum timer_kind kind)
         sim_role_policy(w, role);
     } else if (kind == TIMER_FAILURE) {
         sim_instability_strikes(w, role);
+    } else if (kind == TIMER_LIFT) {
+        sim_lifter_timer(w, role);
     } else {
         sim_promotion_timer(w, role, kind);
     }
@@ -478,6 +483,7 @@ static void dispatch(struct sim_world *w, const struct note *n)
     case TIMER_POLICY:
     case TIMER_SYNC:
     case TIMER_SCORE:
+    case TIMER_LIFT:
     case TIMER_FAILURE:
         role_note(w, n->subject, n->kind);
         break;
@@ -526,6 +532,7 @@ static void follow_up(struct sim_world *w)
         }
     }
     bool idle = !sim_transition_is_active(w) && w->fencing[FENCE_RESETTING] == 0;
+    w->follows_lift &= !idle;
     if (idle != w->idle) {
         w->idle = idle;
         sim_touch_cluster(w);

@@ -262,6 +262,7 @@ struct sim_role_truth {
     bool waived;           /* a person has waived its ban */
     bool needs_rebuild;    /* it is banned, and may have skipped writes at a promotion */
     bool promoted_lagging; /* at some time, while it was not in sync */
+    bool has_evidence;     /* its node can show that it has the final position of a primary */
     bool goes_home;        /* the cluster's own rule calls it back, under the failback Policy */
     uint8_t demotion;      /* enum sim_demotion, while it is being demoted */
 };
@@ -319,6 +320,8 @@ bool sim_world_fencing_has_failed(const struct sim_world *world); /* at any time
 bool sim_world_trace_has_ended(const struct sim_world *w);
 /* The first service of which a replica was promoted while it was behind, or CAU_NO_NODE. */
 uint32_t sim_world_stale_promotion(const struct sim_world *world);
+/* How many promotions have lost writes of the service, if only by a replica's usual lag. */
+uint32_t sim_world_losses(const struct sim_world *world, uint32_t service);
 /* The rules of quorum, and what a node knows by them. */
 const struct cau_quorum_rules *sim_world_rules(const struct sim_world *world);
 const struct cau_quorum_node *sim_world_quorum(const struct sim_world *world, uint32_t node);

@@ -49,7 +49,8 @@ kill_coordinator() {
     kill -KILL "$coordinator"
     wait "$coordinator" || :
     for _ in $(seq 100); do # a write that is still under way would land in the next case's CIB
-        pgrep -f 'caucus-node.* session' >/dev/null || break
+        lifters=$(awk 1 "$paper"/*/run/caucus/lift.* 2>/dev/null || :) # those stay
+        pgrep -f 'caucus-node.* session' | grep -qvxF "$lifters" || break
         sleep 0.1
     done
 }
@@ -59,6 +60,14 @@ primary_returns() {
     echo n2 >>"$paper/members"
     converge --node-up n2
 }
+eventually() { # COMMAND...: like await, without a coordinator
+    for _ in $(seq 600); do
+        ! "$@" || return 0
+        sleep 0.2
+    done
+    fail "waited in vain for $*"
+}
+has_no_lifter() { ! pgrep -f 'caucus-node.* session' >/dev/null; }
 has_no_ban() { cibadmin --query >"$tmp/now" && ! grep -q caucus-ban- "$tmp/now"; }
 runs() { placement | grep -qF " $1 "; }
 report_is() { want "the report must satisfy $1: $(cat "$tmp/log")" jq -se "last.ClusterResult | $1" "$tmp"/runs/*/report.json; }

@@ -21,6 +21,8 @@ again() {
 helper="<clone id=\"helpers\">$(resource helper heartbeat:Dummy)</clone><clone id=\"pings\">$(resource ping pacemaker:ping)</clone>"
 running 'a=20 b=10 c=-INFINITY' "$helper$(database example:sql)" "$with_primary" >cib.xml
 forecast
+expect_json forecast.json '.Order == []'
+again --may-lose-writes db
 expect_json c.json '[.roles[] | select(.service == "db") | [.node, .promoted, .score, .monitor, .probed]] | sort ==
     [["a", true, 10, "25000ms", null], ["b", false, 10, "25000ms", null], ["c", false, -1000000, "25000ms", null]]'
 expect_json c.json '[.roles[] | select(.guarded == false) | .service] | unique == ["ping"]'

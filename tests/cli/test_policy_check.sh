@@ -103,6 +103,10 @@ for flag in --drain-only-for-restart --force-pause-no-drain --force-pause-and-dr
 done
 is '.Scenarios[0].Changes | map([.Option, .NeedsReview])' '[["force_pause_and_drain",true]]'
 
+echo "accepting lost writes fails"
+check 1 --on pair.json --may-lose-writes db
+effect AcceptedLoss LessSafe
+
 echo "limits"
 cp old.json night.json
 printf '# Our window\r\n\r\n  P(longer:10m)<5%%  # of the runs\r\nP(longer:4h)<50%%\n' >night.limits

@@ -295,7 +295,8 @@ def agents_page() -> str:
                  re.findall(r'^STATELESS\("(.*?)",(.*?)\)$', (TOP / STATELESS).read_text("utf-8"), re.S | re.M)]
     return page(AGENTS, "Databases and their resource agents",
                 "The [service guard](SERVICES.md) needs evidence that a replica is in sync. A service with several "
-                "instances whose agent is not listed here is reported as [at risk](SERVICES.md#services-at-risk).",
+                "instances whose agent is not listed here is [refused](SERVICES.md#services-that-a-run-refuses) "
+                "if it has a primary, and otherwise [at risk](SERVICES.md#services-at-risk).",
                 table(["Agent", "Software", "Replicas are", "Evidence", "Notes"], replicated),
                 "## Clones without data", "Clones of these agents and units need no evidence and get no ban, even if they are promotable.",
                 table(["Purpose", "Agents and units"], stateless),

@@ -147,7 +147,7 @@ run_start() {
 run_again() { # NAME WORD...: the same, with the directory that is there
     local name=$1
     shift
-    XDG_STATE_HOME=$work/$name/home "$caucus" run testbed --force --format json "$@" \
+    XDG_STATE_HOME=$work/$name/home env --default-signal=INT "$caucus" run testbed --force --format json "$@" \
         >>"$work/$name/records" 2>>"$work/$name/talk" </dev/null &
     pid=$!
     started+=("$pid")

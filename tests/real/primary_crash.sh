@@ -17,6 +17,8 @@
 # move-installing    An administrator moves the primary to the third copy while the replica's node installs.
 # third-lags         The primary loses power while the replica's node installs, and the third copy has lagged since before.
 # third-lags-later   The same, but the third copy begins to lag only after the drain.
+# killed-lifted      The coordinator is killed, or interrupted as by Ctrl-C, while the replica catches up. Its node must lift
+# stopped-lifted     the ban by itself. The primary then loses power, and the replica must take over.
 # takeover           The primary loses power when the banned copy has just caught up, and is ahead of the third copy.
 #                    The database must return without its primary.
 # gone               The primary's node stays off. The command that `caucus status` prints must bring the database back,
@@ -41,7 +43,7 @@ set -euo pipefail
 advice_table=$real/../../core/driver/report/advice.def
 
 row=${1-} options=() copies=2
-schedule='installing restarting catch-up killed-installing killed-catch-up cleanup move-catch-up gone'
+schedule='installing restarting catch-up killed-installing killed-catch-up cleanup move-catch-up killed-lifted stopped-lifted gone'
 case $row in
 redis) software=redis schedule=${schedule/gone/first-sync gone} ;;
 mysql) software=mariadb ;;
@@ -192,12 +194,54 @@ case_third_lags_later() {
     check_outcome
 }
 
-# The coordinator is paused, so that it cannot lift the ban between the catch-up and the crash.
+is_unbanned() { ! is_banned; }
+is_lifted() { is_unbanned && ! on "$replica" pgrep caucus-node; }
+
+# The client ends before the crash, since that would cost an asynchronous replica the last writes.
+take_over_without_coordinator() {
+    require_backlog
+    is_banned || add_problem "the lagging copy is not banned"
+    repair
+    await 90 is_lifted || add_problem "the ban or its process stays"
+    end_client
+    await 30 is_complete "$replica" || give_up "$replica does not catch up"
+    "$caucus" testbed fault "$primary" crash >/dev/null
+    await 240 primary_is "$replica" || give_up "the replica does not take over"
+    await 30 is_complete "$address" || true
+    lost=$(missing_writes "$address" | wc -l)
+    [ "$lost" = 0 ] || add_problem "the primary lacks acknowledged writes"
+}
+bring_back_former_primary() {
+    "$caucus" testbed heal "$primary" >/dev/null
+    await 240 is_complete "$primary" || give_up "$primary does not rejoin"
+}
+
+case_killed_lifted() {
+    begin_catch_up
+    kill_coordinator
+    take_over_without_coordinator
+    save_status
+    grep -q 'writes may be lost' "$work/$name/status" || add_problem "status does not report the change of primary"
+    recover_cluster
+    [ "$code" != 0 ] || add_problem "the recovery succeeds without a proof"
+    bring_back_former_primary
+}
+
+case_stopped_lifted() {
+    begin_catch_up
+    write_ballast 40 >/dev/null # a run that is stopped waits two minutes for a replica
+    kill -INT "$pid"
+    await_run
+    take_over_without_coordinator
+    bring_back_former_primary
+}
+
 case_takeover() {
     begin_catch_up
     kill -STOP "$pid"
     repair
     await 60 is_complete "$replica" || give_up "$replica does not catch up"
+    await 60 is_unbanned || give_up "$replica does not lift its ban"
     impair block "$third"
     await_writes 3
     "$caucus" testbed fault "$primary" crash >/dev/null

@@ -272,6 +272,13 @@ static bool follow_advice(struct follow_up *f, const struct cau_status_run *run,
         options->policy.pause = CAU_PAUSE_AUTO; /* a forced pause turns the guard off */
         changed = true;
     }
+    if (options->may_lose_writes_count == 0 &&
+        (run->why == CAU_WHY_UNPROTECTED || reports(f, run, CAU_WHY_UNPROTECTED))) {
+        static char database[] = "db", *names[] = {database};
+        options->may_lose_writes = names;
+        options->may_lose_writes_count = 1;
+        changed = true;
+    }
     if (run->why == CAU_WHY_OTHER_KIND_OF_RUN || run->why == CAU_WHY_NOTHING_TO_TAKE_OVER) {
         changed = options->force_recovery = true;
     }

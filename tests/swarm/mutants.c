@@ -227,7 +227,7 @@ static void step_old_migration(void *state, const struct cau_event *event, struc
 
 static void take_for_behind(struct cau_node_facts *facts)
 {
-    facts->promoted_outdated = facts->roles_promoted;
+    facts->unproven_change = facts->roles_promoted;
 }
 
 static void step_all_behind(void *state, const struct cau_event *event, struct cau_actions *ret)
@@ -250,6 +250,7 @@ static void step_all_behind(void *state, const struct cau_event *event, struct c
 BLIND_TO(feature_set)
 BLIND_TO(roles_away)
 BLIND_TO(role_fixed)
+BLIND_TO(unprotected)
 BLIND_TO(lacks)
 BLIND_TO(daemons)
 BLIND_TO(monitor_failed)
@@ -329,10 +330,9 @@ static void hide_bans(struct cau_node_facts *facts)
     facts->banned_copy = facts->ban_due = facts->ban_wanted = facts->ban_wait = 0;
 }
 
-static void hide_bans_and_losses(struct cau_node_facts *facts)
+static void hide_changes(struct cau_node_facts *facts)
 {
-    hide_bans(facts);
-    facts->promoted_outdated = 0;
+    facts->awaits_proof = facts->unproven_change = 0;
 }
 
 static void drain_without_bans(struct cau_actions *ret)
@@ -348,11 +348,9 @@ static void step_no_ban(void *state, const struct cau_event *event, struct cau_a
     drain_without_bans(ret);
 }
 
-/* With bans, too few writes are lost for the swarm to find this mutant. */
-static void step_blind_unbanned(void *state, const struct cau_event *event, struct cau_actions *ret)
+static void step_needs_no_proof(void *state, const struct cau_event *event, struct cau_actions *ret)
 {
-    step_changing_facts(state, event, ret, hide_bans_and_losses);
-    drain_without_bans(ret);
+    step_changing_facts(state, event, ret, hide_changes);
 }
 
 static void step_no_spare(void *state, const struct cau_event *event, struct cau_actions *ret)
@@ -590,7 +588,8 @@ const struct mutant mutants[] = {
     {"takes every replica for lagging", "S74", init, step_all_behind, false},
     {"bans no copy after a fault", "S93", init, step_no_ban, false},
     {"bans no drained replica", "S103", init, step_no_ban, false},
-    {"blind to lost writes", "S94", init, step_blind_unbanned, false},
+    {"blind to lost writes", "S94", init, step_needs_no_proof, false},
+    {"begins with a service that nothing protects", "S104", init, step_no_unprotected, false},
     {"blind to failed monitors", "S77", init, step_no_monitor_failed, false},
     {"expects no failure at a takeover", "S92", init, step_reports_takeover, false},
     {"stops for one failed monitor", "S78", init, step_blames_monitor, false},

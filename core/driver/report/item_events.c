@@ -155,9 +155,6 @@ void items_add_events(const struct item_sources *from)
     struct cau_items *items = from->items;
     add_lost_writes(items, from->report); /* before all else [SPEC 9.25] */
     add_lost_writes(items, from->last);
-    if (!((from->report->note_bits | from->last->note_bits) & CAU_NOTE_LAGGING_PROMOTED)) {
-        items_add_simulated(from, CAU_ITEM_UNSEEN_LOSS, "LostWrites", 1);
-    }
     add_banned_copies(items, &from->last->standing);
     items_add_simulated(from, CAU_ITEM_BAD_UPDATE, "BadUpdates", FAULTS_KEPT);
     items_add_simulated(from, CAU_ITEM_FAULT, "Faults", FAULTS_KEPT);

@@ -100,8 +100,8 @@ static const char *why_unobserved(const struct cau_report *report)
 static void add_health(struct cau_items *items, const struct cau_report *report)
 {
     const struct cau_standing *standing = &report->standing;
-    const uint32_t flaws =
-        CAU_CONDITION_OLD_KERNEL | CAU_CONDITION_RESTART_NEEDED | CAU_CONDITION_MARKED;
+    const uint32_t flaws = CAU_CONDITION_OLD_KERNEL | CAU_CONDITION_RESTART_NEEDED |
+                           CAU_CONDITION_MARKED | CAU_CONDITION_LAST_WRITES;
     STRV absent = cau_standing_nodes_with(standing, ~flaws);
     size_t before = items->count;
     cau_items_add_state(items, standing);

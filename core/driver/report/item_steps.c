@@ -46,8 +46,21 @@ static bool has_newer_copy(const struct cau_standing *standing, const struct cau
     return false;
 }
 
+/* Advises once to save the data of the former primaries, by name where those are known. */
+static void advise_on_lost_writes(struct cau_items *items, const struct cau_standing *standing)
+{
+    STRV former = cau_standing_nodes_with(standing, CAU_CONDITION_LAST_WRITES);
+    if (cau_items_find(items, CAU_ADVICE_COMPARE_REPLICAS) == NULL) {
+        CAU_ADD(items, CAU_ADVICE_COMPARE_REPLICAS, .nodes = &former,
+                .extra = items->is_patroni ? "patroni" : "pacemaker");
+    }
+}
+
 void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standing *standing)
 {
+    if (cau_items_find(items, CAU_ITEM_LOST_WRITES) != NULL) {
+        advise_on_lost_writes(items, standing);
+    }
     advise_on_each_node(items, standing, CAU_CONDITION_UNFENCED, CAU_ADVICE_CONFIRM_FENCING);
     advise_on_each_node(items, standing, CAU_CONDITION_BLOCKED, CAU_ADVICE_UNBLOCK);
     STRV in_standby = cau_standing_nodes_with(standing, CAU_CONDITION_SUSPENDED);
@@ -57,7 +70,7 @@ void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standi
         CAU_TEXT(argument);
         cau_text_word(&argument, xml);
         if (ban->is_promoted) {
-            CAU_ADD(items, CAU_ADVICE_COMPARE_REPLICAS, 0);
+            advise_on_lost_writes(items, standing);
         } else if (*ban->constraint == '\0') {
             CAU_ADD(items, CAU_ADVICE_KEEP_STANDBY, .node = ban->node);
         } else if (!ban->has_primary && !has_newer_copy(standing, ban)) {
@@ -232,7 +245,7 @@ static bool may_have_lost_writes(const struct cau_report *report)
 static void advise_on_damage(const struct item_sources *from)
 {
     if (may_have_lost_writes(from->report) || may_have_lost_writes(from->last)) {
-        CAU_ADD(from->items, CAU_ADVICE_COMPARE_REPLICAS, 0);
+        advise_on_lost_writes(from->items, &from->last->standing);
     }
     if (!cau_any_node_failed_for(from->last, CAU_WHY_UPDATE_FAILED)) {
         return;

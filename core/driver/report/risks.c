@@ -25,6 +25,27 @@ int cau_risk_write(struct cau_sink *sink, cau_msec at, const char *service, cons
     return sink->write(sink, line.data, line.size);
 }
 
+char *cau_risk_of_hazard(const char *service, enum cau_hazard hazard, const char *cause)
+{
+    static const char *const dangers[] = {
+        [CAU_HAZARD_UNMEASURED] =
+            ": nothing measures its replicas, so moving its primary can lose writes",
+        [CAU_HAZARD_BUNDLE] = ": Pacemaker ignores a ban of promotion in a bundle, so an outdated "
+                              "copy can become its primary",
+        [CAU_HAZARD_STARTS_ALONE] = CAU_RISK_STARTS_ALONE};
+    CAU_TEXT(text);
+    cau_text_printf(&text, "%s%s", service, dangers[hazard]);
+    if (cause != NULL) {
+        cau_text_printf(&text, " (%s)", cause);
+    }
+    cau_text_printf(
+        &text,
+        "; %s caucus-stateless if it keeps no data, or accept the loss with --may-lose-writes ",
+        hazard == CAU_HAZARD_UNMEASURED ? "add a probe, set" : "otherwise set");
+    cau_text_word(&text, service);
+    return cau_text_take(&text);
+}
+
 char *cau_risk_of_service(const char *service, bool promotable, const char *cause)
 {
     if (!promotable) {

@@ -9,6 +9,7 @@
 #define CAU_REPORT_RISKS_H
 
 #include "core/driver/sink.h"
+#include "core/services/services.h"
 #include "core/time.h"
 
 #include <stdbool.h>
@@ -22,6 +23,10 @@ int cau_risk_write(struct cau_sink *sink, cau_msec at, const char *service, cons
 
 /* Returns the message for a service whose instances are not measured, malloc'd. */
 char *cau_risk_of_service(const char *service, bool promotable, const char *cause);
+
+/* Returns why a run refuses a service, and the ways out [SPEC 9.26]; malloc'd. `cause` may be NULL.
+ */
+char *cau_risk_of_hazard(const char *service, enum cau_hazard hazard, const char *cause);
 
 /* Follows the name of a RabbitMQ service whose brokers may serve before they join the others. */
 #define CAU_RISK_STARTS_ALONE                                                                      \

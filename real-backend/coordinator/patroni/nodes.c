@@ -149,6 +149,7 @@ static void read_store(struct snapshot *snapshot, const struct node_store *store
     snapshot->progress = xstrdup(store->progress);
     snapshot->holder = xstrdup(store->holder);
     snapshot->marks = xstrdup(store->marks);
+    snapshot->primaries = xstrdup(wire_text(store->primaries));
     if (!wire_lock_scan(snapshot->lock_text, &snapshot->lock)) {
         snapshot->lock = (struct cau_lock){0}; /* each write is then refused */
     }

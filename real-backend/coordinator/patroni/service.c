@@ -92,7 +92,8 @@ static void add_ban(struct snapshot *snapshot, const struct snapshot_node *node,
     enum cau_ban kind = is_tagged && !member->nofailover ? CAU_BAN_WAIVED : CAU_BAN_PROMOTION;
     struct ban ban = ban_parse(&snapshot->cib, &snapshot->services, id, node->name, kind);
     if (ban.service != NULL) {
-        ban.is_legacy = !is_recorded && member != NULL && !streq(member->ban, entry->ban);
+        ban.is_legacy = !is_recorded && member != NULL && *entry->ban != '\0' &&
+                        !streq(member->ban, entry->ban);
         *ARRAY_APPEND(snapshot->bans.list, snapshot->bans.count) = ban;
     }
 }

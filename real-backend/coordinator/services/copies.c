@@ -1,20 +1,27 @@
 /* See copies.h. */
 #include "real-backend/coordinator/services/copies.h"
 
+#include "core/driver/words.h"
 #include "core/util/strv.h"
 #include "real-backend/coordinator/replication.h"
+#include "real-backend/coordinator/services/primaries.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/node/cluster/store.h"
+
+#define OCF_RUNNING_PROMOTED 8
 
 struct tracked_service {
     uint32_t id, node_count;
     struct cau_copy_record *records; /* by node */
+    struct cau_succession succession;
+    char *stored; /* succession.primary, as primaries.h has it */
 };
 
 void copy_tracker_clear(struct copy_tracker *tracker)
 {
     for (uint32_t i = 0; i < tracker->count; i++) {
         free(tracker->list[i].records);
+        free(tracker->list[i].stored);
     }
     free(tracker->list);
     free(tracker->nodes);
@@ -66,26 +73,44 @@ static enum cau_hold read_hold(const struct service *service, const struct snaps
     return snapshot_has_word(node->note, alone) ? CAU_HOLD_WITHOUT_PRIMARY : CAU_HOLD_NONE;
 }
 
-/* Is a service that has to run with this one's primary left without a node? */
-static bool strands_follower(const struct guard *guard, uint32_t index)
+/* Under Pacemaker, that is the time of the promotion, or of the probe that has found it since. */
+uint32_t copy_find_term(const struct snapshot *snapshot, const struct service *service,
+                        const char *node)
 {
-    const struct snapshot *snapshot = guard->snapshot;
-    CAU_OWNED uint8_t *dependents = NULL;
-    for (uint32_t i = 0; i < snapshot->services.count; i++) {
-        const struct cau_service *row = &guard->rows[i];
-        if (row->planned.running > 0 || !cau_service_is_guarded(row) ||
-            !snapshot_has_word(snapshot->with_promoted, snapshot->services.list[i].parent)) {
-            continue;
-        }
-        if (dependents == NULL) {
-            dependents = xcalloc(snapshot->services.count, sizeof *dependents);
-            guard_mark_with_dependents(&snapshot->services, index, dependents, GUARD_FOLLOWER);
-        }
-        if (dependents[i] != 0) {
-            return true;
+    if (snapshot->kind == KIND_PATRONI) {
+        const struct patroni_member *member =
+            patroni_find_member(&snapshot->patroni, snapshot_find_node(snapshot, node)->copy);
+        return member != NULL ? member->timeline : 0;
+    }
+    const struct cib_node *status = cib_find_node(&snapshot->cib, node);
+    const struct cib_result *last = NULL;
+    CIB_EACH(history, status != NULL ? status->histories : NULL)
+    {
+        bool is_own = services_find(&snapshot->services, history->resource) == service;
+        CIB_EACH(result, is_own ? history->results : NULL)
+        {
+            if (result->interval_ms == 0 && (result->action == CIB_PROMOTE || result->is_monitor) &&
+                !result->pending && (last == NULL || result->call > last->call)) {
+                last = result;
+            }
         }
     }
-    return false;
+    bool has_promoted = last != NULL && last->rc == (last->is_monitor ? OCF_RUNNING_PROMOTED : 0);
+    return has_promoted ? (uint32_t)last->changed_at : 0;
+}
+
+static void read_proofs(struct cau_copy *copy, const struct guard *guard,
+                        const struct service *service, const char *node)
+{
+    const char *report = guard_report_of(guard, node);
+    for (char *proof; (proof = replication_next(&report, service, PROBE_FOLLOWS)) != NULL;
+         free(proof)) {
+        if (streq(proof, PROBE_SHUTDOWN)) {
+            copy->follows_shutdown = true;
+        } else {
+            copy->follows = (uint32_t)strtoul(proof, NULL, 10);
+        }
+    }
 }
 
 static enum cau_fact measure_copy(const struct guard *guard, uint32_t index,
@@ -154,8 +179,11 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
         bool may_be_lost = snapshot->observer.quorate && snapshot_lags_behind_corosync(snapshot) &&
                            !host->in_corosync;
         copy.will_be_demoted = may_be_lost || next == NULL || next->role != SERVICE_PROMOTED;
-        copy.strands_follower = strands_follower(guard, index);
+        copy.term = copy_find_term(snapshot, service, host->name);
+    } else if (copy.in_sync == CAU_FACT_GOOD) {
+        copy.is_synchronous = guard_is_synchronous(guard, service, host->name);
     }
+    read_proofs(&copy, guard, service, host->name);
     return copy;
 }
 
@@ -174,19 +202,30 @@ static void update_service(struct copy_tracker *tracker, const struct guard *gua
                            bool is_trusted, cau_msec now)
 {
     uint32_t count = guard->snapshot->node_count;
+    const char *name = guard->snapshot->services.list[index].name;
     struct tracked_service *tracked = find_service(tracker, guard, index);
     if (tracked == NULL) {
         tracked = ARRAY_APPEND(tracker->list, tracker->count);
-        *tracked = (struct tracked_service){guard->rows[index].id, count,
-                                            xcalloc(count, sizeof *tracked->records)};
+        *tracked =
+            (struct tracked_service){.id = guard->rows[index].id,
+                                     .node_count = count,
+                                     .records = xcalloc(count, sizeof *tracked->records),
+                                     .succession.primary = primaries_find(guard->snapshot, name)};
     }
     CAU_OWNED struct cau_copy *list = guard_copies(guard, index);
     const struct cau_copies copies = {&guard->rows[index], list, count};
     if (is_trusted) {
         cau_copies_update(tracked->records, &copies, now);
-    } else {
-        cau_copies_check_promotion(tracked->records, &copies);
     }
+    cau_succession_update(&tracked->succession, &copies, now);
+    const struct cau_primary *primary = &tracked->succession.primary;
+    CAU_TEXT(stored);
+    if (primary->is_recorded) {
+        primaries_append(&stored, name,
+                         primary->copy != 0 ? guard->snapshot->nodes[primary->copy - 1].name : "",
+                         primary->term);
+    }
+    cau_replace(&tracked->stored, cau_text_take(&stored));
 }
 
 void copy_tracker_update(struct copy_tracker *tracker, const struct guard *guard, cau_msec now)
@@ -209,6 +248,7 @@ void copy_tracker_update(struct copy_tracker *tracker, const struct guard *guard
         }
     }
     for (uint32_t i = 0; !has_quorum && i < tracker->count; i++) {
+        cau_succession_lose_sight(&tracker->list[i].succession);
         for (uint32_t node = 0; node < tracker->list[i].node_count; node++) {
             cau_copy_lose_sight(&tracker->list[i].records[node], now);
         }
@@ -224,6 +264,20 @@ void copy_tracker_judge(struct copy_tracker *tracker, const struct guard *guard,
     }
 }
 
+char *copy_tracker_format(const struct copy_tracker *tracker, const struct cau_lock *lock)
+{
+    CAU_TEXT(entries);
+    for (uint32_t i = 0; i < tracker->count; i++) {
+        cau_text_say(&entries, tracker->list[i].stored);
+    }
+    if (entries.size == 0) {
+        return NULL;
+    }
+    return lock->phase == CAU_LOCK_FREE
+               ? xstrdup("")
+               : xasprintf("%s%s", cau_word_guid(lock->run, (char[37]){0}), entries.data);
+}
+
 const struct cau_copy_record *guard_copy(const struct guard *guard, uint32_t node, uint32_t index)
 {
     static const struct cau_copy_record none;
@@ -234,6 +288,14 @@ const struct cau_copy_record *guard_copy(const struct guard *guard, uint32_t nod
 void guard_copies_add_facts(const struct guard *guard, uint32_t node, struct cau_node_facts *facts)
 {
     for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
-        cau_facts_add_copy(facts, guard->rows[i].id, guard_copy(guard, node, i));
+        const struct cau_service *row = &guard->rows[i];
+        const struct tracked_service *tracked = find_service(guard->rules->copies, guard, i);
+        cau_facts_add_copy(facts, row->id, guard_copy(guard, node, i));
+        if (tracked != NULL && cau_succession_subject(&tracked->succession) == node + 1) {
+            cau_facts_add_succession(facts, row->id, &tracked->succession);
+        }
+        if (cau_service_hazard(row, guard_instance(guard, node, i)) != CAU_HAZARD_NONE) {
+            facts->unprotected = row->id;
+        }
     }
 }

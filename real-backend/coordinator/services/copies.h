@@ -21,6 +21,13 @@ void copy_tracker_update(struct copy_tracker *tracker, const struct guard *guard
 /* Fills an empty tracker from one snapshot, even if that lacks quorum. */
 void copy_tracker_judge(struct copy_tracker *tracker, const struct guard *guard, cau_msec now);
 
+/* Returns wire_request.primaries for a write of that lock, malloc'd; or NULL. */
+char *copy_tracker_format(const struct copy_tracker *tracker, const struct cau_lock *lock);
+
+/* Returns cau_copy.term of the primary on that node. */
+uint32_t copy_find_term(const struct snapshot *snapshot, const struct service *service,
+                        const char *node);
+
 /* `node` and `index` are positions among the snapshot's nodes and services. */
 
 /* Describes the copies of a promotable service, one for each node; malloc'd. */

@@ -26,6 +26,13 @@ static bool may_stop(const struct guard *guard, const struct service *service)
     return options != NULL && is_listed(service, options->may_stop, options->may_stop_count);
 }
 
+static bool may_lose_writes(const struct guard *guard, const struct service *service)
+{
+    const struct cau_options *options = guard->rules->options;
+    return options != NULL &&
+           is_listed(service, options->may_lose_writes, options->may_lose_writes_count);
+}
+
 bool guard_elects_late(const struct guard *guard, const struct service *service)
 {
     const struct cau_options *options = guard->rules->options;
@@ -298,6 +305,9 @@ static void fill_row(struct guard *guard, uint32_t index)
     const struct snapshot *snapshot = guard->snapshot;
     const struct service *service = &snapshot->services.list[index];
     struct service_counts now = service_count(service);
+    bool is_measured = service->promotable && guard_is_measured(guard, service);
+    bool has_reports = guard->rules->replication != NULL;
+    CAU_OWNED char *lone_starters = has_reports ? guard_lone_starters(guard, service) : NULL;
     guard->rows[index] = (struct cau_service){
         .id = cau_service_id(service->name),
         .monitor_ms = (uint32_t)cau_msec_min(service->monitor_ms, UINT32_MAX),
@@ -313,7 +323,11 @@ static void fill_row(struct guard *guard, uint32_t index)
         .elects_late = guard_elects_late(guard, service),
         .stateless = service->stateless,
         .protection = service->protection,
-        .score_proves_sync = cau_agent_evidence(service->agent) == CAU_EVIDENCE_SCORE,
+        .may_lose_writes = may_lose_writes(guard, service),
+        .unmeasured = has_reports && service->promotable && now.promoted > 0 && !is_measured,
+        .in_bundle = service->kind == SERVICE_BUNDLE,
+        .starts_alone = lone_starters != NULL,
+        .score_proves_sync = cau_agent_guarantees_sync(service->agent, is_measured),
         .scores_one_replica = cau_agent_has(service->agent, CAU_AGENT_SCORES_ONE_REPLICA)};
     fill_minimum(guard, index);
     fill_instances(guard, index);

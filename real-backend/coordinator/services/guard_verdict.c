@@ -366,6 +366,13 @@ static void append_budget(const struct trial *trial, enum cau_reason why,
 static char *message_of(const struct trial *trial, enum cau_reason why, const struct service *first)
 {
     CAU_TEXT(text);
+    if (why == CAU_WHY_UNPROTECTED) {
+        const struct guard *guard = trial->guard;
+        uint32_t index = (uint32_t)(first - guard->snapshot->services.list);
+        uint8_t own =
+            guard_instance(guard, (uint32_t)(trial->node - guard->snapshot->nodes), index);
+        return guard_describe_hazard(guard, first, cau_service_hazard(&guard->rows[index], own));
+    }
     if (why == CAU_WHY_ROLE_FIXED) {
         cau_text_say(&text, "Pacemaker will not move ");
         append_names(trial, why, ", ", &text);

@@ -2,6 +2,8 @@
  * measurement, else that of the primary's node. */
 #include "real-backend/coordinator/replication.h"
 
+#include "core/driver/report/risks.h"
+
 #include <strings.h>
 
 #define STANDBY_NAME_MAX 63 /* PostgreSQL truncates an application_name to this */
@@ -169,19 +171,11 @@ static char *find_problem(const struct guard *guard, const struct service *servi
     return problem;
 }
 
-static enum cau_fact fact_of(const char *problem)
-{
-    if (starts_with(problem, PROBE_UNKNOWN) || starts_with(problem, PROBE_UNABLE)) {
-        return CAU_FACT_UNKNOWN;
-    }
-    return *problem == '\0' ? CAU_FACT_GOOD : CAU_FACT_BAD;
-}
-
 enum cau_fact guard_replica_fact(const struct guard *guard, const struct service *service,
                                  const char *node)
 {
     CAU_OWNED char *problem = find_problem(guard, service, node);
-    return fact_of(problem);
+    return probe_fact_of(problem);
 }
 
 static bool is_noted_as_measured(const struct guard *guard, const struct service *service)
@@ -221,7 +215,7 @@ bool guard_is_behind(const struct guard *guard, const struct service *service, c
     }
     CAU_OWNED char *problem = find_problem(guard, service, node);
     bool measured = !starts_with(problem, PROBE_UNABLE) || is_noted_as_measured(guard, service);
-    bool behind = cau_fact_blocks(fact_of(problem), measured);
+    bool behind = cau_fact_blocks(probe_fact_of(problem), measured);
     if (behind && ret_detail != NULL) {
         *ret_detail = xasprintf("the replica on %s %s", node, problem);
     }
@@ -297,11 +291,25 @@ char *guard_lone_starters(const struct guard *guard, const struct service *servi
     for (uint32_t i = 0; i < service->instance_count; i++) {
         const char *node = service->instances[i].node;
         CAU_OWNED char *joins = find_line(guard_report_of(guard, node), service, PROBE_JOINS);
-        if (joins == NULL) {
+        CAU_OWNED char *problem = problem_of_member(guard, service, node);
+        if (joins == NULL && (*problem == '\0' || starts_with(problem, PROBE_UNABLE))) {
             cau_text_item(&nodes, ", ", "%s", node);
         }
     }
     return nodes.size > 0 ? cau_text_take(&nodes) : NULL;
+}
+
+char *guard_describe_hazard(const struct guard *guard, const struct service *service,
+                            enum cau_hazard hazard)
+{
+    CAU_OWNED char *cause = NULL;
+    if (hazard == CAU_HAZARD_STARTS_ALONE) {
+        CAU_OWNED char *nodes = guard_lone_starters(guard, service);
+        cause = xasprintf("no such list was reported by %s", wire_text(nodes));
+    } else if (hazard == CAU_HAZARD_UNMEASURED) {
+        guard_evidence(guard, service, &cause);
+    }
+    return cau_risk_of_hazard(service->name, hazard, cause);
 }
 
 void guard_unused_probes(const struct guard *guard, const char *node, struct strv *names)

@@ -118,3 +118,26 @@ bool guard_is_asynchronous(const struct guard *guard, const struct service *serv
     return primary != NULL && read_setting(&setting, guard, service, primary->node) &&
            setting.needed > 0 && !accepts(&setting, node);
 }
+
+bool guard_is_synchronous(const struct guard *guard, const struct service *service,
+                          const char *node)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    if (snapshot->kind == KIND_PATRONI) {
+        const struct patroni_member *member =
+            patroni_find_member(&snapshot->patroni, snapshot_find_node(snapshot, node)->copy);
+        return snapshot->patroni.settings.synchronous_mode && member != NULL &&
+               member->is_synchronous;
+    }
+    CAU_AT_END(setting_clear) struct setting setting = {0};
+    const struct service_instance *primary = service_primary(service);
+    if (primary == NULL || !read_setting(&setting, guard, service, primary->node)) {
+        return false;
+    }
+    uint32_t accepted = 0;
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        accepted +=
+            &service->instances[i] != primary && accepts(&setting, service->instances[i].node);
+    }
+    return accepts(&setting, node) && setting.needed >= accepted;
+}

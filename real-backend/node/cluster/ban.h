@@ -11,6 +11,11 @@
 #define BAN_PREFIX        "caucus-ban-"
 #define BAN_LEGACY_PREFIX "caucus-hold-" /* of the holds and bans of 0.7.0 and earlier */
 
+/* The agent mysql writes the new primary's host and position into a cluster property at each
+ * promotion. Its name is the resource's id with this suffix. Unlike the history of operations, it
+ * survives a fencing and a refresh. */
+#define BAN_PROMOTION_SUFFIX "_REPL_INFO"
+
 /* Is it the id of a ban, or of what an earlier release wrote for that purpose? */
 bool ban_is_ours(const char *id);
 

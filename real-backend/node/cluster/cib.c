@@ -9,6 +9,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #define QUERY_MS      5000  /* it answers after 10 ms, or hangs as long as a membership changes */
 #define WRITE_MS      30000 /* a write waits until the membership has changed */
@@ -229,6 +230,25 @@ void cib_append_nvpair(struct cau_text *xml, const char *id, const char *name, c
     cau_text_say(xml, "\" value=\"");
     cib_escape(xml, value);
     cau_text_say(xml, "\"/>");
+}
+
+char *cib_format_deadline(cau_msec lifetime_ms)
+{
+    char text[32];
+    time_t end = time(NULL) + lifetime_ms / 1000;
+    strftime(text, sizeof text, "%Y-%m-%d %H:%M:%SZ", gmtime_r(&end, &(struct tm){0}));
+    return xstrdup(text);
+}
+
+char *cib_insert_constraint(const char *cib, const char *constraint)
+{
+    const char *tag = strstr(cib, "<constraints");
+    const char *end = tag != NULL ? strchr(tag, '>') : NULL;
+    if (*constraint == '\0' || end == NULL) {
+        return xstrdup(cib);
+    }
+    return xasprintf("%.*s<constraints>%s%s%s", (int)(tag - cib), cib, constraint,
+                     end[-1] == '/' ? "</constraints>" : "", end + 1);
 }
 
 bool cib_name_fits(const char *name)

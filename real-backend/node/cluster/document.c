@@ -84,6 +84,9 @@ static enum cau_result_code swap_lock(struct document *document, const struct wi
     store->progress = request->progress != NULL ? request->progress : store->progress;
     store->holder = request->holder != NULL ? request->holder : store->holder;
     store->marks = request->marks != NULL ? request->marks : store->marks;
+    if (request->primaries != NULL) { /* between runs, the document has no such member */
+        store->primaries = *request->primaries != '\0' ? request->primaries : NULL;
+    }
     return CAU_RC_OK;
 }
 

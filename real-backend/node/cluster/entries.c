@@ -10,8 +10,8 @@
 
 /* Conditions on an nvpair. */
 #define IS_PROPERTY                                                                                \
-    NAME_IN(STORE_LOCK " " STORE_PROGRESS " " STORE_HOLDER " " STORE_MARKS " " STORE_REQUEST       \
-                       " " STORE_ACK)
+    NAME_IN(STORE_LOCK " " STORE_PROGRESS " " STORE_HOLDER " " STORE_MARKS " " STORE_PRIMARIES     \
+                       " " STORE_REQUEST " " STORE_ACK)
 #define HAS_OUR_NAME                                                                               \
     NAME_IN(STORE_BY " " STORE_UNDRAINED " " STORE_AWAY " " STORE_SERVICES " " STORE_UPDATING)
 #define IS_MODE       NAME_IN("standby maintenance")

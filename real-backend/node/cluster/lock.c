@@ -77,6 +77,9 @@ static enum cib_answer swap_lock(const struct wire_request *request, char **ret_
     if (request->marks != NULL) {
         cib_append_nvpair(&xml, STORE_MARKS_ID, STORE_MARKS, request->marks);
     }
+    if (request->primaries != NULL) {
+        cib_append_nvpair(&xml, STORE_PRIMARIES_ID, STORE_PRIMARIES, request->primaries);
+    }
     cau_text_say(&xml, "</cluster_property_set></crm_config>");
     return cib_modify(&xpath, &xml, ret_why);
 }
@@ -99,7 +102,8 @@ static void remove_notes(const char *lock)
         xasprintf("/cib/configuration[crm_config/" LOCK_PATH "[@value='%s']]", lock);
     CAU_OWNED char *xpath =
         xasprintf("%s/nodes/node/instance_attributes/nvpair[@name='" STORE_SERVICES "']"
-                  " | %s/constraints/rsc_location[starts-with(@id,'" STORE_TRIAL "')]",
+                  " | %s/constraints/rsc_location[starts-with(@id,'" STORE_TRIAL
+                  "') or starts-with(@id,'" STORE_PAUSE "')]",
                   config, config);
     cib_delete_all(xpath);
 }

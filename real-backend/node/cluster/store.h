@@ -9,6 +9,7 @@
  *         caucus-progress        base64
  *         caucus-holder          base64 of {who, why, since}: for people; nothing is decided by it
  *         caucus-marks           base64: the nodes that an update broke (coordinator/marks/marks.h)
+ *         caucus-primaries       while a run has the lock (coordinator/services/primaries.h)
  *       cluster_property_set "caucus-request"
  *         caucus-request         ID:WHO:WHAT of the newest request; WHO may hold a colon
  *         caucus-request-ack     the id that was taken up last
@@ -43,6 +44,8 @@
 #define STORE_HOLDER_ID     "caucus-lock-holder"
 #define STORE_MARKS         "caucus-marks"
 #define STORE_MARKS_ID      "caucus-lock-marks"
+#define STORE_PRIMARIES     "caucus-primaries"
+#define STORE_PRIMARIES_ID  "caucus-lock-primaries"
 #define STORE_SET_REQUEST   "caucus-request"
 #define STORE_REQUEST       "caucus-request"
 #define STORE_REQUEST_ID    "caucus-request-value"
@@ -60,6 +63,7 @@
 #define STORE_STATE         "caucus-state"
 #define STORE_BACK          "caucus-back-"
 #define STORE_TRIAL         STORE_BACK "trial." /* and the drained node's id; see trial_move.h */
+#define STORE_PAUSE         STORE_BACK "pause." /* and "NODE-ID.SERVICE"; see pause.h */
 #define STORE_BACK_LIMIT_MS ((cau_msec)10 * 60 * 1000)
 
 /* What etcd records of one node. No text is NULL. */
@@ -87,7 +91,8 @@ struct node_store {
     bool standby, maintenance;
 
     /* Only in etcd: see node/patroni/state.h. */
-    const char *waiting; /* the RunIds of waiting.h, separated by blanks */
+    const char *waiting;   /* the RunIds of waiting.h, separated by blanks */
+    const char *primaries; /* like STORE_PRIMARIES; may be NULL */
     struct store_member *members;
     struct store_node *nodes;
     uint32_t member_count, node_count, version;
@@ -171,6 +176,12 @@ bool cib_attribute_is(const char *tag, const char *name, const char *value);
 void cib_escape(struct cau_text *text, const char *value);
 
 void cib_append_nvpair(struct cau_text *xml, const char *id, const char *name, const char *value);
+
+/* Returns the time that is `lifetime_ms` from now, for a date_expression; malloc'd. */
+char *cib_format_deadline(cau_msec lifetime_ms);
+
+/* Returns the text of a CIB with one more constraint, malloc'd. */
+char *cib_insert_constraint(const char *cib, const char *constraint);
 
 /* May it stand between quotes in an XPath, and be the name of a node or a role? */
 bool cib_name_fits(const char *name);

@@ -12,13 +12,13 @@
 #include "real-backend/node/cluster/ban.h"
 #include "real-backend/node/cluster/located.h"
 #include "real-backend/node/cluster/look_cluster.h"
+#include "real-backend/node/cluster/pause.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/cluster/trial_move.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #define LOCKED                                                                                     \
@@ -66,6 +66,9 @@ static bool request_fits(const struct wire_request *request)
     for (uint32_t i = 0; fits && i < request->away_count; i++) {
         struct back back;
         fits = back_of(wire_text(request->away[i]), &back);
+    }
+    for (uint32_t i = 0; fits && i < request->pause_count; i++) {
+        fits = cib_name_fits(wire_text(request->pauses[i]));
     }
     return fits && ban_request_is_valid(request);
 }
@@ -196,6 +199,7 @@ static enum cib_answer suspend(const struct wire_request *request, bool again, c
         cau_text_say(&xpath, ")");
     }
     cau_text_say(&xpath, "]");
+    pause_append_conditions(&xpath, request);
     CAU_OWNED char *away = away_list(request);
     struct wire_pair pairs[5] = {{modes[request->mode].name, modes[request->mode].out},
                                  {STORE_BY, request->key}};
@@ -211,6 +215,7 @@ static enum cib_answer suspend(const struct wire_request *request, bool again, c
     CAU_TEXT(more);
     cau_text_printf(&more, "<constraints>%s", trial);
     ban_append_constraints(&more, request);
+    pause_append_uses(&more, request);
     cau_text_say(&more, "</constraints>");
     return write_node(request, &xpath, pairs, count, more.data, ret_why);
 }
@@ -315,10 +320,7 @@ static void say_back(struct cau_text *xml, const struct wire_request *request, c
     struct back back;
     back_of(home, &back);
     const char *role = back.id;
-    char until[32];
-    time_t end = time(NULL) + lifetime_ms(request) / 1000;
-    struct tm utc;
-    strftime(until, sizeof until, "%Y-%m-%d %H:%M:%SZ", gmtime_r(&end, &utc));
+    CAU_OWNED char *until = cib_format_deadline(lifetime_ms(request));
     cau_text_printf(xml, "<rsc_location id=\"" STORE_BACK "%s\" rsc=\"%s\">", role, role);
     cau_text_printf(xml, "<rule id=\"" STORE_BACK "%s-rule\" score=\"%s\"", role, score);
     if (back.promoted) {
@@ -347,6 +349,7 @@ static void append_constraints(struct cau_text *xml, const struct wire_request *
         }
         say_back(xml, request, request->away[i], score);
     }
+    pause_append_uses(xml, request);
     cau_text_say(xml, "</constraints>");
 }
 
@@ -365,6 +368,7 @@ static enum cib_answer resume(const struct wire_request *request, bool out, char
                         "[nodes/node[@id='%s']/*/nvpair[@name='" STORE_AWAY "'][@value!='']]",
                         request->node_id);
     }
+    pause_append_conditions(&xpath, request);
     CAU_OWNED char *away = away_list(request); /* what is not brought back is not away any more */
     const struct wire_pair pairs[] = {{STORE_AWAY, away},
                                       {modes[request->mode].name, modes[request->mode].in},

@@ -1,11 +1,8 @@
 /* See trial_move.h. */
 #include "real-backend/node/cluster/trial_move.h"
 
-#include <string.h>
-#include <time.h>
-
-#define SCORE      100000 /* finite, so that bans and mandatory constraints win */
-#define LIFETIME_S 3600
+#define SCORE       100000 /* finite, so that bans and mandatory constraints win */
+#define LIFETIME_MS 3600000
 
 char *trial_move_constraint(const struct wire_request *request)
 {
@@ -15,10 +12,7 @@ char *trial_move_constraint(const struct wire_request *request)
         return xstrdup("");
     }
     CAU_OWNED char *id = xasprintf(STORE_TRIAL "%s", request->node_id);
-    time_t end = time(NULL) + LIFETIME_S;
-    struct tm utc;
-    char until[32];
-    strftime(until, sizeof until, "%Y-%m-%d %H:%M:%SZ", gmtime_r(&end, &utc));
+    CAU_OWNED char *until = cib_format_deadline(LIFETIME_MS);
     return xasprintf(
         "<rsc_location id=\"%s\" rsc=\"%s\"><rule id=\"%s-rule\" score=\"%d\">"
         "<expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"%s\"/>"
@@ -30,11 +24,5 @@ char *trial_move_constraint(const struct wire_request *request)
 char *trial_move_insert(const char *cib, const struct wire_request *request)
 {
     CAU_OWNED char *constraint = trial_move_constraint(request);
-    const char *tag = strstr(cib, "<constraints");
-    const char *end = tag != NULL ? strchr(tag, '>') : NULL;
-    if (*constraint == '\0' || end == NULL) {
-        return xstrdup(cib);
-    }
-    return xasprintf("%.*s<constraints>%s%s%s", (int)(tag - cib), cib, constraint,
-                     end[-1] == '/' ? "</constraints>" : "", end + 1);
+    return cib_insert_constraint(cib, constraint);
 }

@@ -15,6 +15,7 @@ static const struct cau_field member_rows[] = {
     NEEDED(struct patroni_member, ban, TEXT),
     PLAIN(struct patroni_member, version, UINT),
     PLAIN(struct patroni_member, priority, UINT),
+    PLAIN(struct patroni_member, timeline, UINT),
     PLAIN(struct patroni_member, is_primary, BOOL),
     PLAIN(struct patroni_member, is_synchronous, BOOL),
     PLAIN(struct patroni_member, nofailover, BOOL),
@@ -84,6 +85,7 @@ static const struct cau_field store_rows[] = {
     NEEDED(struct node_store, request, TEXT),
     PLAIN(struct node_store, ack, UINT),
     NEEDED(struct node_store, waiting, TEXT),
+    PLAIN(struct node_store, primaries, TEXT),
     LIST(struct node_store, members, known_member, member_count),
     LIST(struct node_store, nodes, stored_node, node_count),
 };

@@ -260,3 +260,23 @@ void patroni_ban(struct node_job *job)
     }
     node_say_ok(job);
 }
+
+/* ---- LIFT ---- */
+
+static enum cau_result_code erase_ban(struct document *document, const struct wire_request *request)
+{
+    struct store_node *node = patroni_edit_node(document, request->node);
+    node->ban = "";
+    node->failed_at = 0;
+    return *node->by == '\0' ? CAU_RC_OK : CAU_RC_REFUSED;
+}
+
+void patroni_lift_ban(const struct node_job *job)
+{
+    NODE_FD turn = take_turn();
+    DOCUMENT(document);
+    if (document_change(job, &document, erase_ban) == CAU_RC_OK) {
+        CAU_OWNED char *why = patroni_remove_ban();
+        free(why == NULL ? publish_tags(false) : NULL);
+    }
+}

@@ -11,4 +11,7 @@
 
 node_verb patroni_suspend, patroni_resume, patroni_ban;
 
+/* Removes this node's ban, unless its standby has begun. That needs no lock. */
+void patroni_lift_ban(const struct node_job *job);
+
 #endif

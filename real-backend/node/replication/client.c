@@ -107,16 +107,15 @@ void db_append_line(struct cau_text *report, const char *service, const char *su
 }
 
 bool db_report_local(const struct db_instance *instance, struct cau_text *report,
-                     const char *socket,
-                     char *(*measure)(const struct db_instance *instance, const char *socket))
+                     const char *socket)
 {
     if (!node_has("%s", socket)) {
         CAU_OWNED char *problem = xasprintf(PROBE_UNABLE "the primary has no socket %s", socket);
         db_append_line(report, instance->service, PROBE_ANY, problem);
         return false;
     }
-    CAU_OWNED char *path = node_path("%s", socket), *problem = measure(instance, path);
+    CAU_OWNED char *problem = instance->driver->measure_replica(instance);
     db_append_line(report, instance->service, PROBE_ANY, PROBE_UNKNOWN "it has not answered");
     db_append_line(report, instance->service, PROBE_LOCAL, problem);
-    return !starts_with(problem, PROBE_UNKNOWN) && !starts_with(problem, PROBE_UNABLE);
+    return probe_fact_of(problem) != CAU_FACT_UNKNOWN;
 }

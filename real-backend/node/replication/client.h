@@ -43,10 +43,9 @@ void db_append_amount(struct cau_text *text, uint64_t bytes);
 void db_append_line(struct cau_text *report, const char *service, const char *subject,
                     const char *problem);
 
-/* A driver's report for a database that is measured on the replica's node. `measure` is called if
- * the server's socket exists, and returns the local replica's PROBLEM, malloc'd. */
+/* A driver's report for a database that is measured on the replica's node, if the server's socket
+ * exists. */
 bool db_report_local(const struct db_instance *instance, struct cau_text *report,
-                     const char *socket,
-                     char *(*measure)(const struct db_instance *instance, const char *socket));
+                     const char *socket);
 
 #endif

@@ -20,6 +20,30 @@ struct db_parameter {
     const char *fallback; /* NULL: the default in the agent's metadata */
 };
 
+/* Offsets can be compared only within one log. */
+struct db_position {
+    uint64_t log, offset;
+};
+
+enum db_role { DB_SILENT, DB_WRITABLE, DB_READ_ONLY };
+
+#define DB_PAUSED '\n'
+
+/* What a handover needs of a database, on the node of a replica [SPEC 9.27]. An address is the
+ * options with which the database's client reaches a server. */
+struct db_handover {
+    /* Finds both addresses. Returns NULL, or the replica's PROBLEM, malloc'd. */
+    char *(*locate)(const struct db_instance *instance, struct strv *local, struct strv *primary);
+    /* Stops the server's writes, writes DB_PAUSED to `fd`, and keeps them stopped until the process
+     * is canceled. They resume within seconds of its end. Returns why it has ended, malloc'd. */
+    char *(*pause)(const struct db_instance *instance, const struct strv *address, int fd);
+    /* Both leave `ret` alone unless they get a position. */
+    enum db_role (*read_written)(const struct db_instance *instance, const struct strv *address,
+                                 struct db_position *ret);
+    void (*read_applied)(const struct db_instance *instance, const struct strv *address,
+                         struct db_position *ret);
+};
+
 /* Measures one kind of database. core/services/agents.def assigns the drivers to agents. */
 struct db_driver {
     const char *processes[2]; /* the server's process name contains one of these */
@@ -27,6 +51,10 @@ struct db_driver {
     bool slow; /* its client takes seconds of processor time, so it is asked less often */
     /* Appends the instance's lines (probe.h). Returns false if the server did not answer. */
     bool (*report)(const struct db_instance *instance, struct cau_text *report);
+    /* Returns the PROBLEM of this node's replica, malloc'd. NULL for a database without a primary.
+     */
+    char *(*measure_replica)(const struct db_instance *instance);
+    const struct db_handover *handover; /* NULL: it needs none */
 };
 
 #define MEASURED(type, software, driver, ...) extern const struct db_driver driver##_driver;

@@ -5,6 +5,15 @@
  * the agents stop replication for a promotion whether or not the relay log is applied. */
 #include "real-backend/node/replication/client.h"
 
+#include <unistd.h>
+
+/* The lock lasts as long as its session, which the server ends once the client is silent. */
+#define PAUSE                                                                                      \
+    "SET SESSION wait_timeout = 3, lock_wait_timeout = 10; FLUSH TABLES WITH READ LOCK; SELECT "   \
+    "1;\n"
+#define HOLD       "DO SLEEP(0.2);\n"
+#define HOLD_COUNT 1500
+
 enum { CLIENT, SOCKET, USER, PASSWORD };
 
 /* MySQL 8.4 has only the second spelling of each statement. */
@@ -18,13 +27,14 @@ struct session {
     char *problem;   /* of the query that failed */
 };
 
-struct position {
-    uint64_t file, offset;
-};
+static void session_clear(struct session *session)
+{
+    free(session->problem);
+}
+#define SESSION CAU_AT_END(session_clear) struct session
 
-/* Returns the answer of the server that the client's options in `address` select, or NULL. */
-static char *query(struct session *session, const struct strv *address,
-                   const char *const statements[2])
+/* Runs the client with `tool.input` on the server at `address`. Returns its answer, or NULL. */
+static char *run_client(struct session *session, const struct strv *address, struct node_tool tool)
 {
     /* The login, a privilege, TLS or the method of authentication was refused. */
     static const char *const permanent[] = {"ERROR 1045", "ERROR 1698", "ERROR 1130",
@@ -35,19 +45,25 @@ static char *query(struct session *session, const struct strv *address,
     const char *const env[] = {variable, "HOME=/", NULL}; /* root's own login must not apply */
     STRV argv = {0};
     strv_add(&argv, session->values[CLIENT]);
-    strv_split(&argv, "--no-defaults --vertical --connect-timeout=5", " ");
+    strv_split(&argv, "--no-defaults --vertical --connect-timeout=5 --unbuffered --skip-reconnect",
+               " ");
     strv_addf(&argv, "--user=%s", session->values[USER]);
     strv_add_all(&argv, address);
-    struct node_tool tool = {
-        .argv = (const char *const *)argv.list, .env = env, .input = statements[session->spelling]};
-    char *output = db_run_client(tool, password, permanent, &session->problem);
+    tool.argv = (const char *const *)argv.list;
+    tool.env = env;
+    return db_run_client(tool, password, permanent, &session->problem);
+}
+
+static char *query(struct session *session, const struct strv *address,
+                   const char *const statements[2])
+{
+    char *output =
+        run_client(session, address, (struct node_tool){.input = statements[session->spelling]});
     if (output != NULL || strstr(session->problem, "ERROR 1064") == NULL) {
         return output;
     }
     session->spelling = !session->spelling; /* it was a syntax error */
-    tool.input = statements[session->spelling];
-    cau_replace(&session->problem, NULL);
-    return db_run_client(tool, password, permanent, &session->problem);
+    return run_client(session, address, (struct node_tool){.input = statements[session->spelling]});
 }
 
 /* Returns a column that is named PREFIX, "Master" or "Source", and SUFFIX; malloc'd. */
@@ -58,50 +74,70 @@ static char *source_field(const char *status, const char *prefix, const char *su
     return db_field(status, name);
 }
 
-static char *query_primary(struct session *session, const char *replica)
+static void add_primary_address(struct strv *address, const char *replica)
 {
     static const char *const options[][2] = {
         {"_Host", "host"},          {"_Port", "port"},
         {"_SSL_CA_File", "ssl-ca"}, {"_SSL_CA_Path", "ssl-capath"},
         {"_SSL_Cert", "ssl-cert"},  {"_SSL_Key", "ssl-key"}};
-    STRV address = {0};
-    strv_add(&address, "--protocol=tcp");
+    strv_add(address, "--protocol=tcp");
     for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
         CAU_OWNED char *value = source_field(replica, "", options[i][0]);
         if (*value != '\0') {
-            strv_addf(&address, "--%s=%s", options[i][1], value);
+            strv_addf(address, "--%s=%s", options[i][1], value);
         }
     }
-    return query(session, &address, primary_status);
 }
 
-/* The files of a binary log are numbered: "bin.000012". */
-static struct position parse_position(const char *file, const char *offset)
+/* The files of a binary log are numbered: "bin.000012". Takes both texts. */
+static void parse_position(struct db_position *ret, char *file, char *offset)
 {
     const char *dot = strrchr(file, '.');
-    return (struct position){dot != NULL ? strtoull(dot + 1, NULL, 10) : 0,
-                             strtoull(offset, NULL, 10)};
+    if (dot != NULL) {
+        *ret = (struct db_position){strtoull(dot + 1, NULL, 10), strtoull(offset, NULL, 10)};
+    }
+    free(file);
+    free(offset);
+}
+
+static enum db_role query_written(struct session *session, const struct strv *address,
+                                  struct db_position *ret)
+{
+    CAU_OWNED char *status = query(session, address, primary_status);
+    if (status == NULL) {
+        return DB_SILENT;
+    }
+    CAU_OWNED char *read_only = db_field(status, "@@read_only");
+    parse_position(ret, db_field(status, "File"), db_field(status, "Position"));
+    return streq(read_only, "0") || streq(read_only, "OFF") ? DB_WRITABLE : DB_READ_ONLY;
+}
+
+static bool query_applied(struct session *session, const struct strv *local,
+                          struct db_position *ret)
+{
+    CAU_OWNED char *replica = query(session, local, replica_status);
+    if (replica != NULL) {
+        parse_position(ret, source_field(replica, "Relay_", "_Log_File"),
+                       source_field(replica, "Exec_", "_Log_Pos"));
+    }
+    return replica != NULL;
 }
 
 static char *await_position(struct session *session, const struct strv *local,
-                            struct position target)
+                            struct db_position target)
 {
-    struct position applied = {0};
+    struct db_position applied = {0};
     for (unsigned attempt = 0; db_await_attempt(attempt); attempt++) {
-        CAU_OWNED char *replica = query(session, local, replica_status);
-        if (replica == NULL) {
-            return session->problem;
+        if (!query_applied(session, local, &applied)) {
+            return xstrdup(session->problem);
         }
-        CAU_OWNED char *file = source_field(replica, "Relay_", "_Log_File");
-        CAU_OWNED char *offset = source_field(replica, "Exec_", "_Log_Pos");
-        applied = parse_position(file, offset);
-        if (applied.file == target.file ? applied.offset >= target.offset
-                                        : applied.file > target.file) {
+        if (applied.log == target.log ? applied.offset >= target.offset
+                                      : applied.log > target.log) {
             return xstrdup("");
         }
     }
-    return applied.file == target.file ? db_catching_up(target.offset - applied.offset)
-                                       : xstrdup("is catching up, in an earlier binary log");
+    return applied.log == target.log ? db_catching_up(target.offset - applied.offset)
+                                     : xstrdup("is catching up, in an earlier binary log");
 }
 
 /* Only the error's number is reported, because its text may quote the data. */
@@ -112,14 +148,14 @@ static char *describe_stopped_thread(const char *replica, const char *problem, c
                                         : xasprintf("%s (error %s)", problem, error);
 }
 
-static char *measure(const struct db_instance *instance, const char *socket)
+static char *locate(const struct db_instance *instance, struct strv *local, struct strv *primary)
 {
-    struct session session = {.values = instance->values};
-    STRV local = {0};
-    strv_addf(&local, "--socket=%s", socket);
-    CAU_OWNED char *replica = query(&session, &local, replica_status);
+    SESSION session = {.values = instance->values};
+    CAU_OWNED char *socket = node_path("%s", instance->values[SOCKET]);
+    strv_addf(local, "--socket=%s", socket);
+    CAU_OWNED char *replica = query(&session, local, replica_status);
     if (replica == NULL) {
-        return session.problem;
+        return xstrdup(session.problem);
     }
     if (strstr(replica, "_IO_Running: Yes\n") == NULL) {
         return describe_stopped_thread(replica, DB_NOT_CONNECTED, "Last_IO_Errno");
@@ -127,22 +163,74 @@ static char *measure(const struct db_instance *instance, const char *socket)
     if (strstr(replica, "_SQL_Running: Yes\n") == NULL) {
         return describe_stopped_thread(replica, "has stopped applying the log", "Last_SQL_Errno");
     }
-    CAU_OWNED char *primary = query_primary(&session, replica);
-    if (primary == NULL) {
-        return session.problem;
+    add_primary_address(primary, replica);
+    return NULL;
+}
+
+static char *measure(const struct db_instance *instance)
+{
+    STRV local = {0}, primary = {0};
+    char *problem = locate(instance, &local, &primary);
+    if (problem != NULL) {
+        return problem;
     }
-    CAU_OWNED char *read_only = db_field(primary, "@@read_only");
-    CAU_OWNED char *file = db_field(primary, "File"), *offset = db_field(primary, "Position");
-    if (*file == '\0' || !(streq(read_only, "0") || streq(read_only, "OFF"))) {
-        return xstrdup(DB_NOT_PRIMARY);
+    SESSION session = {.values = instance->values};
+    struct db_position written = {0};
+    enum db_role role = query_written(&session, &primary, &written);
+    if (role == DB_SILENT) {
+        return xstrdup(session.problem);
     }
-    return await_position(&session, &local, parse_position(file, offset));
+    return role == DB_WRITABLE && written.offset != 0 ? await_position(&session, &local, written)
+                                                      : xstrdup(DB_NOT_PRIMARY);
 }
 
 static bool report_mysql(const struct db_instance *instance, struct cau_text *report)
 {
-    return db_report_local(instance, report, instance->values[SOCKET], measure);
+    return db_report_local(instance, report, instance->values[SOCKET]);
 }
+
+/* ---- the handover ---- */
+
+/* The client prints nothing until it has the lock. */
+static void confirm_pause(void *fd, const char *line, size_t size)
+{
+    if (starts_with_n(line, size, "1: 1") && write(*(int *)fd, &(char){DB_PAUSED}, 1) < 0) {
+        _exit(1);
+    }
+}
+
+/* Unlike read_only, the lock also stops accounts with the privilege SUPER. It needs RELOAD. */
+static char *pause_writes(const struct db_instance *instance, const struct strv *address, int fd)
+{
+    SESSION session = {.values = instance->values};
+    CAU_TEXT(script);
+    cau_text_say(&script, PAUSE);
+    for (int i = 0; i < HOLD_COUNT; i++) {
+        cau_text_say(&script, HOLD);
+    }
+    free(run_client(&session, address,
+                    (struct node_tool){.input = script.data,
+                                       .limit_ms = (cau_msec)HOLD_COUNT * 1000,
+                                       .line = confirm_pause,
+                                       .ctx = &fd}));
+    return xstrdup(wire_text(session.problem));
+}
+
+static enum db_role read_written(const struct db_instance *instance, const struct strv *address,
+                                 struct db_position *ret)
+{
+    SESSION session = {.values = instance->values};
+    return query_written(&session, address, ret);
+}
+
+static void read_applied(const struct db_instance *instance, const struct strv *address,
+                         struct db_position *ret)
+{
+    SESSION session = {.values = instance->values};
+    query_applied(&session, address, ret);
+}
+
+static const struct db_handover handover = {locate, pause_writes, read_written, read_applied};
 
 const struct db_driver mysql_driver = {
     .processes = {"mysqld", "mariadbd"},
@@ -151,4 +239,6 @@ const struct db_driver mysql_driver = {
                    [USER] = {"replication_user", NULL},
                    [PASSWORD] = {"replication_passwd", ""}},
     .report = report_mysql,
+    .measure_replica = measure,
+    .handover = &handover,
 };

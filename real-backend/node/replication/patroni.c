@@ -44,12 +44,10 @@ static void add_tls_settings(struct strv *environment)
     }
 }
 
-void patroni_report_replication(struct cau_text *report)
+/* Appends the server's report. Without `report`, it returns the PROBLEM of this node's standby. */
+static char *query_server(struct cau_text *report)
 {
     const struct patroni_unit *unit = patroni_unit();
-    if (unit->config == NULL) {
-        return;
-    }
     CAU_OWNED char *data = patroni_setting("postgresql.data_dir");
     CAU_OWNED char *pid_file = node_read("%s/postmaster.pid", data);
     const char *lines[LINE_COUNT];
@@ -75,7 +73,24 @@ void patroni_report_replication(struct cau_text *report)
                                            .libraries = "",
                                            .environment = &environment,
                                            .adapts_synchronous_names = true};
+    if (report == NULL) {
+        return postgres_measure_standby(&server);
+    }
     postgres_report(&server, report);
+    return NULL;
+}
+
+void patroni_report_replication(struct cau_text *report)
+{
+    if (patroni_unit()->config != NULL) {
+        query_server(report);
+    }
+}
+
+char *patroni_measure_self(void)
+{
+    return patroni_unit()->config != NULL ? query_server(NULL)
+                                          : xstrdup(PROBE_UNKNOWN "Patroni has no configuration");
 }
 
 char *patroni_measure_standby(const char *name)

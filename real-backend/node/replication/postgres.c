@@ -5,12 +5,14 @@
 #include "real-backend/node/replication/postgres.h"
 
 #include "real-backend/node/replication/client.h"
+#include "real-backend/node/replication/shutdown_proof.h"
 
 #include <ctype.h>
 #include <sys/stat.h>
 
 #define FLUSH_SLACK  ((uint64_t)64 << 10) /* the last records may wait for the WAL writer */
-#define REPLAY_SLACK (64 * DB_MB)         /* replay delays a promotion, but loses nothing */
+#define NO_GROUP     65534u
+#define REPLAY_SLACK (64 * DB_MB) /* replay delays a promotion, but loses nothing */
 
 enum { USER, PGDATA, DATADIR, PROGRAM, HOST, SOCKETS, PORT, DATABASE, PASSWORD, LIBS, MODE };
 
@@ -35,6 +37,26 @@ static const char query_10[] =
 static const char query_9[] =
     QUERY("pg_current_xlog_location", "pg_xlog_location_diff", "flush_location", "replay_location");
 
+/* A standby's row in the same form. */
+#define OWN_ROW(diff, receive, replay)                                                             \
+    "select 'own', 'streaming', " diff "(" receive "(), '0/0'), " diff "(" replay "(), '0/0');\n"
+
+static const char own_row_10[] =
+    OWN_ROW("pg_wal_lsn_diff", "pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn");
+static const char own_row_9[] = OWN_ROW("pg_xlog_location_diff", "pg_last_xlog_receive_location",
+                                        "pg_last_xlog_replay_location");
+
+/* Asks a standby's primary for its position, by the standby's own login. That may have a password,
+ * so it stays within psql. */
+#define PRIMARY_POSITION(conninfo)                                                                 \
+    "select " conninfo " || ' replication=true application_name=caucus' as c \\gset\n"             \
+    "\\setenv PGPASSWORD\n\\connect -reuse-previous=off :c\nIDENTIFY_SYSTEM;\n"
+
+static const char primary_position_12[] = PRIMARY_POSITION("current_setting('primary_conninfo')");
+static const char primary_position_9[] =
+    PRIMARY_POSITION("replace(substring(pg_read_file('recovery.conf') from "
+                     "$$(?n)^\\s*primary_conninfo\\s*=?\\s*'(.*)'$$), $$''$$, $$'$$)");
+
 const char *postgres_data_directory(const struct db_instance *instance)
 {
     return instance->values[*instance->values[DATADIR] != '\0' ? DATADIR : PGDATA];
@@ -57,40 +79,34 @@ static char *find_host(const struct db_instance *instance)
     return xstrdup(host);
 }
 
-/* As the database's user, like the agents. An empty HOME makes psql look that user's up. The output
- * is malloc'd; NULL with a PROBLEM in `reterr_why`. */
-static char *run_query(const struct postgres_server *server, gid_t group, const char *query,
-                       char **reterr_why)
+/* An empty HOME makes a program look that user's up. */
+void postgres_begin_command(struct strv *argv, const struct postgres_server *server)
 {
-    CAU_OWNED char *gid = xasprintf("%u", (unsigned)group);
-    CAU_OWNED char *libs = xasprintf("LD_LIBRARY_PATH=%s", server->libraries);
-    STRV env = {0};
+    CAU_OWNED char *path = node_path("%s", server->data);
+    struct stat about;
+    strv_split(argv, "setpriv --reuid", " ");
+    strv_add(argv, server->user);
+    strv_add(argv, "--regid");
+    strv_addf(argv, "%u", stat(path, &about) == 0 ? (unsigned)about.st_gid : NO_GROUP);
+    strv_split(argv, "--init-groups env HOME=", " ");
+    strv_addf(argv, "LD_LIBRARY_PATH=%s", server->libraries);
+}
+
+/* The output is malloc'd; NULL with a PROBLEM in `reterr_why`. */
+static char *run_query(const struct postgres_server *server, const char *query, char **reterr_why)
+{
+    STRV env = {0}, argv = {0};
     strv_split(&env, "PGCONNECT_TIMEOUT=5 PGAPPNAME=caucus", " ");
     strv_addf(&env, "PGPASSWORD=%s", server->password);
     strv_add_all(&env, server->environment);
-    const char *const argv[] = {"setpriv",
-                                "--reuid",
-                                server->user,
-                                "--regid",
-                                gid,
-                                "--init-groups",
-                                "env",
-                                "HOME=",
-                                libs,
-                                server->psql,
-                                "-qXAtw",
-                                "-F\t",
-                                "--set=ON_ERROR_STOP=1",
-                                "--host",
-                                server->host,
-                                "--port",
-                                server->port,
-                                "--username",
-                                server->login,
-                                "--dbname",
-                                server->database,
-                                NULL};
-    NODE_TOOL tool = {.argv = argv,
+    const char *const words[] = {server->psql, "-qXAtw",      "-F\t",     "--set=ON_ERROR_STOP=1",
+                                 "--host",     server->host,  "--port",   server->port,
+                                 "--username", server->login, "--dbname", server->database};
+    postgres_begin_command(&argv, server);
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
+        strv_add(&argv, words[i]);
+    }
+    NODE_TOOL tool = {.argv = (const char *const *)argv.list,
                       .env = (const char *const *)env.list,
                       .input = query,
                       .limit_ms = DB_QUERY_MS};
@@ -165,9 +181,8 @@ static bool append_standbys(struct cau_text *report, const struct postgres_serve
 bool postgres_report(const struct postgres_server *server, struct cau_text *report)
 {
     const char *data = server->data;
-    CAU_OWNED char *version = node_read("%s/PG_VERSION", data), *path = node_path("%s", data);
-    struct stat about;
-    if (version == NULL || stat(path, &about) < 0) {
+    CAU_OWNED char *version = node_read("%s/PG_VERSION", data);
+    if (version == NULL) {
         return false; /* it belongs to other nodes */
     }
     if (!node_has("%s/postmaster.pid", data)) {
@@ -180,7 +195,7 @@ bool postgres_report(const struct postgres_server *server, struct cau_text *repo
     bool again = true;
     CAU_TEXT(lines);
     for (unsigned attempt = 0; again && db_await_attempt(attempt); attempt++) {
-        CAU_OWNED char *why = NULL, *output = run_query(server, about.st_gid, query, &why);
+        CAU_OWNED char *why = NULL, *output = run_query(server, query, &why);
         if (output == NULL) {
             db_append_line(report, server->service, PROBE_ANY, why);
             return false;
@@ -189,15 +204,64 @@ bool postgres_report(const struct postgres_server *server, struct cau_text *repo
         again = append_standbys(&lines, server, output, &target);
     }
     cau_text_add(report, lines.data, lines.size);
+    if (target != 0) {
+        shutdown_proof_report(report, server);
+    }
     return true;
 }
 
-static bool report_postgres(const struct db_instance *instance, struct cau_text *report)
+/* ---- on a standby ---- */
+
+uint64_t postgres_parse_position(const char *text)
+{
+    char *slash;
+    uint64_t high = strtoull(text, &slash, 16);
+    return *slash == '/' ? high << 32 | strtoull(slash + 1, NULL, 16) : 0;
+}
+
+char *postgres_measure_standby(const struct postgres_server *server)
+{
+    CAU_OWNED char *text = node_read("%s/PG_VERSION", server->data);
+    long version = strtol(wire_text(text), NULL, 10);
+    char *problem = NULL;
+    CAU_OWNED char *identity =
+        run_query(server, version < 12 ? primary_position_9 : primary_position_12, &problem);
+    char *rest = identity; /* the system's id, the timeline and the position */
+    strsep(&rest, "\t");
+    strsep(&rest, "\t");
+    uint64_t target = postgres_parse_position(wire_text(rest));
+    bool again = target != 0;
+    for (unsigned attempt = 0; again && db_await_attempt(attempt); attempt++) {
+        cau_replace(&problem, NULL);
+        CAU_OWNED char *row = run_query(server, version < 10 ? own_row_9 : own_row_10, &problem);
+        CAU_TEXT(line);
+        again = row != NULL && append_standby(&line, server->service, row, target);
+        const char *verdict = strrchr(wire_text(line.data), '\t');
+        if (verdict != NULL) {
+            problem = xstrndup(verdict + 1, strcspn(verdict + 1, "\n"));
+        }
+    }
+    return problem != NULL ? problem : xstrdup(DB_NOT_CONNECTED);
+}
+
+/* ---- the drivers ---- */
+
+struct connection {
+    struct postgres_server server;
+    char *host, *psql;
+};
+
+static void connection_clear(struct connection *connection)
+{
+    free(connection->host);
+    free(connection->psql);
+}
+
+static struct connection describe_connection(const struct db_instance *instance)
 {
     char *const *values = instance->values;
-    CAU_OWNED char *host = find_host(instance);
-    CAU_OWNED char *psql =
-        xasprintf("%s%s", values[PROGRAM], instance->driver == &paf_driver ? "/psql" : "");
+    char *host = find_host(instance);
+    char *psql = xasprintf("%s%s", values[PROGRAM], instance->driver == &paf_driver ? "/psql" : "");
     /* With rep_mode=sync, the agent empties the setting when the standby stops. */
     const struct postgres_server server = {.service = instance->service,
                                            .data = postgres_data_directory(instance),
@@ -210,7 +274,19 @@ static bool report_postgres(const struct db_instance *instance, struct cau_text 
                                            .password = values[PASSWORD],
                                            .database = values[DATABASE],
                                            .adapts_synchronous_names = streq(values[MODE], "sync")};
-    return !streq(values[MODE], "none") && postgres_report(&server, report);
+    return (struct connection){server, host, psql};
+}
+
+static bool report_postgres(const struct db_instance *instance, struct cau_text *report)
+{
+    CAU_AT_END(connection_clear) struct connection connection = describe_connection(instance);
+    return !streq(instance->values[MODE], "none") && postgres_report(&connection.server, report);
+}
+
+static char *measure_postgres(const struct db_instance *instance)
+{
+    CAU_AT_END(connection_clear) struct connection connection = describe_connection(instance);
+    return postgres_measure_standby(&connection.server);
 }
 
 /* Names and defaults as in PAF 2.3 and resource-agents 4. */
@@ -224,6 +300,7 @@ const struct db_driver paf_driver = {
                    [PORT] = {"pgport", "5432"},
                    [DATABASE] = {NULL, "postgres"}},
     .report = report_postgres,
+    .measure_replica = measure_postgres,
 };
 
 const struct db_driver pgsql_driver = {
@@ -239,4 +316,5 @@ const struct db_driver pgsql_driver = {
                    [LIBS] = {"pglibs", ""},
                    [MODE] = {"rep_mode", "none"}},
     .report = report_postgres,
+    .measure_replica = measure_postgres,
 };

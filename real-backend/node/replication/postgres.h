@@ -22,4 +22,13 @@ struct postgres_server {
 /* As db_driver.report. */
 bool postgres_report(const struct postgres_server *server, struct cau_text *report);
 
+/* As db_driver.measure_replica. */
+char *postgres_measure_standby(const struct postgres_server *server);
+
+/* Adds the words that run the rest of a command as the database's user, like the agents. */
+void postgres_begin_command(struct strv *argv, const struct postgres_server *server);
+
+/* Parses a position in the WAL, "HIGH/LOW". Returns 0 for any other text. */
+uint64_t postgres_parse_position(const char *text);
+
 #endif

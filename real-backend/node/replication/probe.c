@@ -35,6 +35,21 @@ struct service_probe {
     struct user_probe probe;
 };
 
+const char *probe_skip_prefix(const char *problem)
+{
+    const char *rest = skip_prefix(problem, PROBE_UNKNOWN);
+    rest = rest != NULL ? rest : skip_prefix(problem, PROBE_UNABLE);
+    return rest != NULL ? rest : problem;
+}
+
+enum cau_fact probe_fact_of(const char *problem)
+{
+    if (probe_skip_prefix(problem) != problem) {
+        return CAU_FACT_UNKNOWN;
+    }
+    return *problem == '\0' ? CAU_FACT_GOOD : CAU_FACT_BAD;
+}
+
 /* ---- the worker ---- */
 
 static void run_worker(bool of_patroni)
@@ -215,6 +230,17 @@ static const char *collect_report(struct replication_probe *probe)
     return wire_text(probe->report);
 }
 
+static void append_handovers(struct cau_text *report)
+{
+    CAU_OWNED char *directory = node_path(HANDOVER_PROOFS);
+    STRV names = {0};
+    node_list_dir(directory, &names);
+    for (uint32_t i = 0; i < names.count; i++) {
+        CAU_OWNED char *term = node_read(HANDOVER_PROOFS "/%s", names.list[i]);
+        db_append_line(report, names.list[i], PROBE_FOLLOWS, wire_text(term));
+    }
+}
+
 const char *replication_probe_report(struct replication_probe *probe)
 {
     CAU_TEXT(text);
@@ -223,6 +249,7 @@ const char *replication_probe_report(struct replication_probe *probe)
         CAU_OWNED char *problem = collect_problem(&probe->users[i].probe);
         db_append_line(&text, probe->users[i].service, PROBE_USER, problem);
     }
+    append_handovers(&text);
     cau_text_say(&text, collect_report(probe));
     cau_replace(&probe->combined, cau_text_take(&text));
     return probe->combined;

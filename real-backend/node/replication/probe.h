@@ -10,7 +10,9 @@
 #ifndef NODE_REPLICATION_PROBE_H
 #define NODE_REPLICATION_PROBE_H
 
+#include "core/services/fact.h"
 #include "core/time.h"
+#include "real-backend/protocol/node.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -18,6 +20,9 @@
 
 /* A user's probes, each named after its service. */
 #define REPLICA_PROBES "/etc/caucus/replica-probes"
+
+/* A file for each service, with the term of the primary whose writes this node has received. */
+#define HANDOVER_PROOFS NODE_RUN "/handovers"
 
 /* Subjects. All but the first three have a value in place of PROBLEM. */
 #define PROBE_ANY         "*" /* if this node has the primary: all replicas without a line */
@@ -29,6 +34,8 @@
 #define PROBE_PEERS       "~" /* how many members this node's is in contact with, itself included */
 #define PROBE_GAP         "?" /* why some of the service's data is not measured */
 #define PROBE_JOINS       "&" /* empty: a new member here joins the others before it serves */
+#define PROBE_FOLLOWS     ">" /* this copy has all writes of the primary with that term, or else: */
+#define PROBE_SHUTDOWN    "shutdown" /* of the one before it, which was shut down cleanly */
 
 /* How a PROBLEM begins if nothing is known: temporarily, or until somebody changes the setup. */
 #define PROBE_UNKNOWN "cannot be checked: "
@@ -36,6 +43,11 @@
 
 /* Part of a PROBLEM, or of wire_node.storage, while an answer is on its way. */
 #define PROBE_PENDING " has not answered yet"
+
+enum cau_fact probe_fact_of(const char *problem);
+
+/* Returns what follows PROBE_UNKNOWN or PROBE_UNABLE, or else the whole PROBLEM. */
+const char *probe_skip_prefix(const char *problem);
 
 /* Starts as zeroes. The queries run in a worker process, so a database that hangs blocks nobody. */
 struct replication_probe {

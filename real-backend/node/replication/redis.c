@@ -1,16 +1,37 @@
-/* Measures a Redis replica on its own node, by INFO on both servers.
+/* Measures a Redis replica on its own node, by INFO on both servers, and pauses its primary.
  *
  * The primary is reached the way the replica reaches it, so tunnels and separate networks need no
  * setup. The password is the agent's, `requirepass`, and is passed in the environment. */
 #include "real-backend/node/replication/client.h"
 
+#include <poll.h>
+#include <unistd.h>
+
+/* The agent's demotion pauses all clients for as long. A longer pause would extend that one. */
+#define PAUSE    "client pause 2000 write"
+#define RENEW_MS 250
+
 enum { CLIENT, CONFIG, RUNDIR, SOCKET };
 
 struct session {
     const char *client;
-    const char *config; /* the text of redis.conf */
-    char *problem;      /* of the query that failed */
+    char *config;  /* the text of redis.conf */
+    char *problem; /* of the query that failed */
 };
+
+static struct session open_session(const struct db_instance *instance)
+{
+    char *config = node_read("%s", instance->values[CONFIG]);
+    return (struct session){.client = instance->values[CLIENT],
+                            .config = config != NULL ? config : xstrdup("")};
+}
+
+static void session_clear(struct session *session)
+{
+    free(session->config);
+    free(session->problem);
+}
+#define SESSION CAU_AT_END(session_clear) struct session
 
 static char *config_value(const struct session *session, const char *name)
 {
@@ -32,8 +53,10 @@ static uint64_t offset_of(const char *info, const char *name)
     return strtoull(value, NULL, 10);
 }
 
-/* Returns INFO of the server that the client's options in `address` select, or NULL. */
-static char *query_info(struct session *session, const struct strv *address)
+/* Returns the answer of the server at `address`, or NULL. The client exits with 0 after an error,
+ * so the answer must contain `expected`. */
+static char *query(struct session *session, const struct strv *address, const char *command,
+                   const char *expected)
 {
     static const char *const permanent[] = {"NOAUTH", "NOPERM", "unknown command",
                                             "Unrecognized option", NULL};
@@ -43,14 +66,19 @@ static char *query_info(struct session *session, const struct strv *address)
     STRV argv = {0};
     strv_add(&argv, session->client);
     strv_add_all(&argv, address);
-    strv_split(&argv, "info replication", " ");
+    strv_split(&argv, command, " ");
     struct node_tool tool = {.argv = (const char *const *)argv.list, .env = env};
-    char *info = db_run_client(tool, password, permanent, &session->problem);
-    if (info != NULL && field_is(info, "role", "")) { /* the client exits with 0 after an error */
-        cau_replace(&session->problem, db_problem(info, password, permanent));
-        cau_replace(&info, NULL);
+    char *answer = db_run_client(tool, password, permanent, &session->problem);
+    if (answer != NULL && strstr(answer, expected) == NULL) {
+        cau_replace(&session->problem, db_problem(answer, password, permanent));
+        cau_replace(&answer, NULL);
     }
-    return info;
+    return answer;
+}
+
+static char *query_info(struct session *session, const struct strv *address)
+{
+    return query(session, address, "info replication", "role:");
 }
 
 static void add_tls_options(const struct session *session, struct strv *address)
@@ -70,51 +98,20 @@ static void add_tls_options(const struct session *session, struct strv *address)
     }
 }
 
-static char *query_primary(struct session *session, const char *replica)
+static char *format_socket(const struct db_instance *instance)
 {
-    CAU_OWNED char *host = db_field(replica, "master_host");
-    CAU_OWNED char *port = db_field(replica, "master_port");
-    STRV address = {0};
-    strv_add(&address, "-h");
-    strv_add(&address, host);
-    strv_add(&address, "-p");
-    strv_add(&address, port);
-    if (field_is(session->config, "tls-replication", "yes")) {
-        add_tls_options(session, &address);
-    }
-    return query_info(session, &address);
+    return xasprintf("%s/%s", instance->values[RUNDIR], instance->values[SOCKET]);
 }
 
-static char *compare_offsets(struct session *session, const struct strv *local, const char *primary)
+static char *locate(const struct db_instance *instance, struct strv *local, struct strv *primary)
 {
-    CAU_OWNED char *history = db_field(primary, "master_replid");
-    uint64_t target = offset_of(primary, "master_repl_offset"), reached = 0;
-    for (unsigned attempt = 0; db_await_attempt(attempt); attempt++) {
-        CAU_OWNED char *replica = query_info(session, local);
-        if (replica == NULL) {
-            return session->problem;
-        }
-        if (!field_is(replica, "master_replid", history)) { /* the offsets are not comparable */
-            return xstrdup(DB_NOT_CONNECTED);
-        }
-        reached = offset_of(replica, "slave_repl_offset");
-        if (reached >= target) {
-            return xstrdup("");
-        }
-    }
-    return db_catching_up(target - reached);
-}
-
-static char *measure(const struct db_instance *instance, const char *socket)
-{
-    CAU_OWNED char *config = node_read("%s", instance->values[CONFIG]);
-    struct session session = {.client = instance->values[CLIENT], .config = wire_text(config)};
-    STRV local = {0};
-    strv_add(&local, "-s");
-    strv_add(&local, socket);
-    CAU_OWNED char *replica = query_info(&session, &local);
+    SESSION session = open_session(instance);
+    CAU_OWNED char *socket = format_socket(instance), *path = node_path("%s", socket);
+    strv_add(local, "-s");
+    strv_add(local, path);
+    CAU_OWNED char *replica = query_info(&session, local);
     if (replica == NULL) {
-        return session.problem;
+        return xstrdup(session.problem);
     }
     if (field_is(replica, "master_sync_in_progress", "1")) {
         return xstrdup("is receiving a full copy");
@@ -122,19 +119,109 @@ static char *measure(const struct db_instance *instance, const char *socket)
     if (!field_is(replica, "master_link_status", "up")) {
         return xstrdup(DB_NOT_CONNECTED);
     }
-    CAU_OWNED char *primary = query_primary(&session, replica);
-    if (primary == NULL) {
-        return session.problem;
+    CAU_OWNED char *host = db_field(replica, "master_host");
+    CAU_OWNED char *port = db_field(replica, "master_port");
+    strv_add(primary, "-h");
+    strv_add(primary, host);
+    strv_add(primary, "-p");
+    strv_add(primary, port);
+    if (field_is(session.config, "tls-replication", "yes")) {
+        add_tls_options(&session, primary);
     }
-    return field_is(primary, "role", "master") ? compare_offsets(&session, &local, primary)
-                                               : xstrdup(DB_NOT_PRIMARY);
+    return NULL;
+}
+
+/* Each history of writes has an id of its own. */
+static struct db_position parse_position(const char *info, const char *offset)
+{
+    CAU_OWNED char *history = db_field(info, "master_replid");
+    return (struct db_position){wire_hash(WIRE_HASH_START, history, strlen(history)),
+                                offset_of(info, offset)};
+}
+
+static char *await_position(struct session *session, const struct strv *local,
+                            struct db_position target)
+{
+    struct db_position reached = {0};
+    for (unsigned attempt = 0; db_await_attempt(attempt); attempt++) {
+        CAU_OWNED char *replica = query_info(session, local);
+        if (replica == NULL) {
+            return xstrdup(session->problem);
+        }
+        reached = parse_position(replica, "slave_repl_offset");
+        if (reached.log != target.log) {
+            return xstrdup(DB_NOT_CONNECTED);
+        }
+        if (reached.offset >= target.offset) {
+            return xstrdup("");
+        }
+    }
+    return db_catching_up(target.offset - reached.offset);
+}
+
+static char *measure(const struct db_instance *instance)
+{
+    STRV local = {0}, address = {0};
+    char *problem = locate(instance, &local, &address);
+    if (problem != NULL) {
+        return problem;
+    }
+    SESSION session = open_session(instance);
+    CAU_OWNED char *primary = query_info(&session, &address);
+    if (primary == NULL) {
+        return xstrdup(session.problem);
+    }
+    return field_is(primary, "role", "master")
+               ? await_position(&session, &local, parse_position(primary, "master_repl_offset"))
+               : xstrdup(DB_NOT_PRIMARY);
 }
 
 static bool report_redis(const struct db_instance *instance, struct cau_text *report)
 {
-    CAU_OWNED char *socket = xasprintf("%s/%s", instance->values[RUNDIR], instance->values[SOCKET]);
-    return db_report_local(instance, report, socket, measure);
+    CAU_OWNED char *socket = format_socket(instance);
+    return db_report_local(instance, report, socket);
 }
+
+/* ---- the handover ---- */
+
+/* Redis has that kind of pause since 6.2. */
+static char *pause_writes(const struct db_instance *instance, const struct strv *address, int fd)
+{
+    SESSION session = open_session(instance);
+    for (bool is_first = true; !node_canceled(); is_first = false) {
+        CAU_OWNED char *answer = query(&session, address, PAUSE, "OK\n");
+        if (answer == NULL || (is_first && write(fd, &(char){DB_PAUSED}, 1) < 0)) {
+            break;
+        }
+        poll(NULL, 0, RENEW_MS);
+    }
+    return xstrdup(wire_text(session.problem));
+}
+
+/* A primary that has been demoted keeps its position until it follows another. */
+static enum db_role read_written(const struct db_instance *instance, const struct strv *address,
+                                 struct db_position *ret)
+{
+    SESSION session = open_session(instance);
+    CAU_OWNED char *info = query_info(&session, address);
+    if (info == NULL) {
+        return DB_SILENT;
+    }
+    *ret = parse_position(info, "master_repl_offset");
+    return field_is(info, "role", "master") ? DB_WRITABLE : DB_READ_ONLY;
+}
+
+static void read_applied(const struct db_instance *instance, const struct strv *address,
+                         struct db_position *ret)
+{
+    SESSION session = open_session(instance);
+    CAU_OWNED char *info = query_info(&session, address);
+    if (info != NULL && field_is(info, "role", "slave")) {
+        *ret = parse_position(info, "slave_repl_offset");
+    }
+}
+
+static const struct db_handover handover = {locate, pause_writes, read_written, read_applied};
 
 const struct db_driver redis_driver = {
     .processes = {"redis-server", "valkey-server"},
@@ -143,4 +230,6 @@ const struct db_driver redis_driver = {
                    [RUNDIR] = {"rundir", NULL},
                    [SOCKET] = {"socket_name", NULL}},
     .report = report_redis,
+    .measure_replica = measure,
+    .handover = &handover,
 };

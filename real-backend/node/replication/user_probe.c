@@ -25,7 +25,7 @@
 
 /* ---- the runner ---- */
 
-static enum cau_fact run_probe(const char *path, char **ret_message)
+enum cau_fact user_probe_run(const char *path, char **ret_message)
 {
     CAU_OWNED char *program = node_path("%s", path);
     const char *const argv[] = {program, NULL};
@@ -64,7 +64,7 @@ static void start_runner(struct user_probe *probe, const char *path)
         close_range(RUNNER_FD + 1, ~0u, 0);
         fcntl(RUNNER_FD, F_SETFD, FD_CLOEXEC);
         char *message;
-        enum cau_fact fact = run_probe(path, &message);
+        enum cau_fact fact = user_probe_run(path, &message);
         char *packet = xasprintf("%d%s", (int)fact, message);
         _exit(cau_write_all(RUNNER_FD, packet, strlen(packet)) == 0 ? 0 : 1);
     }

@@ -25,6 +25,9 @@ struct user_probe {
     cau_msec changed_at, check_at; /* when it was found to differ, and when to compare again */
 };
 
+/* Runs a probe once, and waits for it. `ret_message` is malloc'd. */
+enum cau_fact user_probe_run(const char *path, char **ret_message);
+
 /* Starts the probe if it is due. `requested`: the coordinator wants a current answer. */
 void user_probe_start(struct user_probe *probe, const char *path, bool requested);
 

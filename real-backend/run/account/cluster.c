@@ -6,6 +6,8 @@
 #include "real-backend/run/downtime/service_tracker.h"
 #include "real-backend/run/holder.h"
 
+#include <sys/param.h>
+
 void run_list_replicated(struct strv *ret, const struct snapshot *snapshot)
 {
     for (uint32_t i = 0; i < snapshot->services.count; i++) {
@@ -75,7 +77,7 @@ static void add_ban(struct cau_standing *standing, const struct guard *guard, ui
     copy->since = ban->outdated_at;
     copy->has_primary = has_primary;
     copy->needs_rebuild = needs_rebuild;
-    copy->is_promoted = record->promoted_outdated;
+    copy->is_promoted = (guard_instance(guard, node, index) & CAU_INSTANCE_PROMOTED) != 0;
 }
 
 void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot)
@@ -125,12 +127,33 @@ void run_list_unfinished(struct strv *ret, const cJSON *last_result, const cJSON
 
 /* ---- how it stands ---- */
 
+/* Sets the facts about a change of primary that has no proof [SPEC 9.25]. One that a coordinator
+ * still waits for counts too, since nothing more is known. Returns whether there is one. */
+static bool add_unproven_changes(struct cau_node_facts *facts, const struct snapshot *snapshot,
+                                 const struct run_told *told, const struct cau_options *options)
+{
+    CAU_AT_END(copy_tracker_clear) struct copy_tracker copies = {0};
+    RUN_GUARD guard;
+    run_guard_init(&guard, snapshot, told, options);
+    guard.rules.copies = &copies;
+    copy_tracker_judge(&copies, &guard.guard, run_now());
+    bool found = false;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        facts[i] = snapshot->nodes[i].facts;
+        guard_copies_add_facts(&guard.guard, i, &facts[i]);
+        facts[i].unproven_change = MAX(facts[i].unproven_change, facts[i].awaits_proof);
+        found |= facts[i].unproven_change != 0;
+    }
+    return found;
+}
+
 static void add_nodes(struct cau_standing *standing, const struct snapshot *snapshot,
-                      const struct run_told *told, const struct marks *marks, const cJSON *past)
+                      const struct cau_node_facts *all_facts, const struct run_told *told,
+                      const struct marks *marks, const cJSON *past)
 {
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
-        struct cau_node_facts facts = node->facts;
+        struct cau_node_facts facts = all_facts[i];
         facts.reachable = told[i].answered || told[i].is_up_outside;
         bool marked = marks_find(marks, node->name) != NULL;
         bool locked_out = json_get_bool(past_node(past, node->name), "LockedOut");
@@ -254,6 +277,10 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
     const struct snapshot *snapshot = &answer->snapshot;
     bool running = run_lock_is_run(&snapshot->lock);
     *ret = (struct cau_items){.is_patroni = snapshot->kind == KIND_PATRONI};
+    CAU_OWNED struct cau_node_facts *facts = xcalloc(snapshot->node_count + 1, sizeof *facts);
+    if (add_unproven_changes(facts, snapshot, told, &request->options)) {
+        CAU_ADD(ret, CAU_ITEM_LOST_WRITES, .detail = cau_sentence_note(CAU_NOTE_LAGGING_PROMOTED));
+    }
     JSON_FOR_EACH (line, json_get_array(last_result, "Cause")) {
         CAU_ADD(ret, CAU_ITEM_LAST_CAUSE, .detail = cJSON_GetStringValue(line));
     }
@@ -263,7 +290,7 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
                              .no_quorum = !snapshot->observer.quorate,
                              .no_witness = snapshot->has_qdevice && snapshot->votes.witness == 0};
     /* A run marks each node in its turn. */
-    add_nodes(&standing, snapshot, told, running ? NULL : marks, past);
+    add_nodes(&standing, snapshot, facts, told, running ? NULL : marks, past);
     add_services(&standing, answer, told, &request->options);
     run_add_fail_counts(&standing, snapshot, marks, &request->options);
     run_add_bans(&standing, snapshot);

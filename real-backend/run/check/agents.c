@@ -13,6 +13,45 @@ static bool node_has_file(const struct check *check, uint32_t node, const char *
     return run_pairs_have(&check->told[node].notes, "exists", path);
 }
 
+/* ---- services that a run refuses ---- */
+
+static enum cau_hazard find_hazard(const struct check *check, const struct service *service)
+{
+    const struct guard *guard = &check->guard.guard;
+    uint32_t index = (uint32_t)(service - check->snapshot->services.list);
+    enum cau_hazard hazard = CAU_HAZARD_NONE;
+    for (uint32_t i = 0; i < check->snapshot->node_count && hazard == CAU_HAZARD_NONE; i++) {
+        if (check_covers(check, i)) {
+            hazard = cau_service_hazard(&guard->rows[index], guard_instance(guard, i, index));
+        }
+    }
+    return hazard;
+}
+
+/* Returns the command that adds a probe for the service, malloc'd. */
+static char *format_probe_command(const struct service *service)
+{
+    CAU_OWNED char *path = xasprintf(REPLICA_PROBES "/%s", service->name);
+    return check_command("install -D -m 755 YOUR-PROBE", path);
+}
+
+void check_unprotected(struct check *check)
+{
+    EACH_SERVICE(service)
+    {
+        enum cau_hazard hazard = find_hazard(check, service);
+        if (hazard == CAU_HAZARD_NONE) {
+            continue;
+        }
+        CAU_OWNED char *message = guard_describe_hazard(&check->guard.guard, service, hazard);
+        CAU_OWNED char *remedy =
+            hazard == CAU_HAZARD_UNMEASURED ? format_probe_command(service) : xstrdup("");
+        check_find(check, NULL, remedy, "%s", message);
+        check->findings[check->finding_count - 1].service = service->name;
+        check->findings[check->finding_count - 1].why = CAU_WHY_UNPROTECTED;
+    }
+}
+
 /* ---- replicas that are not measured ---- */
 
 /* `measurable` selects the agents that Caucus can measure, or all others. */
@@ -22,12 +61,12 @@ static void find_unmeasured(struct check *check, bool measurable)
     {
         enum cau_evidence evidence = cau_clone_evidence(service->known_as, service->promotable);
         CAU_OWNED char *cause = guard_risk(&check->guard.guard, service);
-        if (cause == NULL || (evidence == CAU_EVIDENCE_MEASURED) != measurable) {
+        if (cause == NULL || (evidence == CAU_EVIDENCE_MEASURED) != measurable ||
+            find_hazard(check, service) != CAU_HAZARD_NONE) {
             continue;
         }
         CAU_OWNED char *risk = cau_risk_of_service(service->name, service->promotable, cause);
-        CAU_OWNED char *path = xasprintf(REPLICA_PROBES "/%s", service->name);
-        CAU_OWNED char *remedy = check_command("install -D -m 755 YOUR-PROBE", path);
+        CAU_OWNED char *remedy = format_probe_command(service);
         if (!service->promotable && !measurable) {
             cau_replace(&remedy,
                         check_command("crm_resource --meta --set-parameter " SERVICE_STATELESS
@@ -73,7 +112,7 @@ void check_peer_discovery(struct check *check)
     EACH_SERVICE(service)
     {
         CAU_OWNED char *nodes = guard_lone_starters(&check->guard.guard, service);
-        if (nodes != NULL) {
+        if (nodes != NULL && find_hazard(check, service) == CAU_HAZARD_NONE) {
             check_find(check, NULL, "",
                        "%s" CAU_RISK_STARTS_ALONE " (no such list was reported by %s)",
                        service->name, nodes);

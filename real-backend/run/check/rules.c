@@ -392,9 +392,16 @@ static void options_work(struct check *check)
     }
 }
 
-/* The first 19 are in the order of Test-CauSetup's. The comment above each row states when the rule
- * is satisfied. It is written for users, in Markdown: CHECK-RULES.md is generated from it. */
+/* The 19 after the first are in the order of Test-CauSetup's. The comment above each row states
+ * when the rule is satisfied. It is written for users, in Markdown: CHECK-RULES.md is generated
+ * from it. */
 const struct check_rule check_rules[] = {
+    /* A run can [keep the writes](SERVICES.md#services-that-a-run-refuses) of each service, or
+     * `may_lose_writes` names it. */
+    {"unprotected",
+     CHECK_WITH_CIB | CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY | CHECK_SEVERAL |
+         CHECK_IN_PART,
+     NULL, check_unprotected, NULL},
     /* The cluster has quorum, every node is online, and nothing is in maintenance mode. */
     {"available", CHECK_ERROR | CHECK_BY_STATUS, NULL, available, NULL},
     /* This machine can log in to every node and become root. */

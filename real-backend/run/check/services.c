@@ -304,7 +304,8 @@ void check_preferences(struct check *check)
 {
     const struct services *services = &check->snapshot->services;
     for (uint32_t i = 0; i < services->count; i++) {
-        if (!(services->list[i].protection & CAU_PROTECT_BUNDLE)) {
+        if (!services->list[i].promotable || services->list[i].kind != SERVICE_BUNDLE ||
+            check->guard.guard.rows[i].score_proves_sync) {
             continue;
         }
         CAU_OWNED uint8_t *dependents = xcalloc(services->count, sizeof *dependents);
@@ -365,10 +366,11 @@ void check_banned_copies(struct check *check)
     for (uint32_t i = 0; i < bans->count; i++) {
         const struct ban *ban = &bans->list[i];
         if (cau_ban_is_in_force((uint8_t)ban->kind)) {
-            check_find(check, NULL, "",
-                       "the copy of %s on %s cannot take over: it is banned from promotion until a "
-                       "run finds it in sync",
-                       ban->service, ban->node);
+            check_find(
+                check, NULL, "",
+                "the copy of %s on %s cannot take over: it is banned from promotion until it is "
+                "in sync",
+                ban->service, ban->node);
         }
     }
 }

@@ -8,6 +8,7 @@
 
 #define SCENARIO_INFINITY 1000000u /* Pacemaker's, as a fail count */
 
+#define SCENARIO_USUAL_LAG    INT64_C(100000000) /* ns, of an asynchronous replica */
 #define SCENARIO_ROLE_ACTIONS 2u /* that a node carries out at once; see migration_limit */
 
 /* Of the operations whose durations are guesses: their timeouts. 0: the duration is known. */
@@ -42,9 +43,10 @@ struct scenario_role {
     bool rejoins;
     bool catch_up_guessed; /* by a capture; no run has measured it */
     bool probed;
-    bool unmeasured;           /* it has its score while it catches up, and is not probed */
-    bool stateless;            /* a replica whose writes may be lost, such as a cache */
-    bool starts_alone;         /* only reported as a risk */
+    bool unmeasured;   /* it has its score while it catches up, and is not probed */
+    bool stateless;    /* a replica whose writes may be lost, such as a cache */
+    bool starts_alone; /* a run refuses it; the loss is not simulated */
+    bool in_bundle;
     bool outranks_primary;     /* it is promoted as soon as it returns with a score */
     uint32_t min_instances;    /* as written; see scenario_service_minimum() */
     uint32_t measured_minimum; /* likewise; see scenario_measured_minimum() */
@@ -66,6 +68,7 @@ struct scenario_role {
     bool copy_stops_last;
     sim_nsec stop, start, promote, demote, monitor;
     sim_nsec migrate;              /* 0: no live migration, unless it has a size */
+    sim_nsec lag;                  /* as written, or -1; see scenario_replica_lag() */
     struct scenario_dist catch_up; /* may be SIM_NEVER */
     sim_nsec timeout;              /* 0: not given; see scenario_role_timeout */
     sim_nsec client_recovery;      /* as written; -1: that of its agent */
@@ -96,6 +99,7 @@ struct scenario_service {
     uint16_t protection;   /* enum cau_protection, if it is promotable */
     bool waits_for_copies; /* by its agent: CAU_AGENT_WAITS_FOR_COPIES */
     bool scores_one_replica, reports_minimum, reports_need, is_dlm; /* likewise */
+    bool vetoes_promotion;                                          /* CAU_AGENT_VETOES_PROMOTION */
 };
 
 bool scenario_role_may_run(const struct scenario_role *role, uint32_t node);

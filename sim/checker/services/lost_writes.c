@@ -1,76 +1,24 @@
-/* Checks that bans protect drained replicas (S103), and that the warning about lost writes is
- * neither false (S74) nor missing (S94). */
+/* Checks that bans protect drained replicas and end in time (S103), that the warning about lost
+ * writes is neither groundless (S74) nor missing (S94), and that no run begins which could not
+ * protect a service (S104). */
 #include "core/services/agents.h"
 #include "sim/checker/state.h"
 
 #define LAG_BAN_DELAY (60000 * MS) /* after a monitor interval [SPEC 9.24] */
+#define PROOF_WAIT    (30000 * MS) /* [SPEC 9.25] */
 
 /* Returns whether one coordinator could watch the replicas all the time. */
 static bool was_always_watched(const struct sim_checker *c)
 {
-    bool lost_before = c->judge.writes_lost_at != 0 && c->judge.writes_lost_at < c->run.locked_at;
-    return !lost_before && c->run.lockings <= 1 && c->last_cut_change == LONG_AGO && !c->refused &&
+    return c->run.lockings <= 1 && c->last_cut_change == LONG_AGO && !c->refused &&
            !c->judge.happened[SIM_COORDINATOR_DIED] && !c->judge.happened[SIM_QUORUM_LOST];
 }
 
-/* Returns whether the next run must take some copy for outdated without having seen it: it is
- * banned, or it is left in a run's standby [SPEC 9.24, 9.25]. */
-static bool has_unconfirmed_copy(const struct sim_checker *c)
+static bool may_lose_writes(const struct sim_checker *c, uint32_t service)
 {
-    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
-        struct sim_role_truth role;
-        struct sim_node_truth node;
-        if (!c->scenario->roles[i].promotable) {
-            continue;
-        }
-        sim_world_role(c->judge.world, i, &role);
-        sim_world_node(c->judge.world, c->scenario->roles[i].node, &node);
-        if (role.banned || node.standby == CAU_STANDBY_OURS) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns whether a copy has only just caught up, by its promotion beside another primary. */
-static bool has_new_second_primary(const struct sim_checker *c, sim_nsec now)
-{
-    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        const struct judged_copy *copy = &c->judged[n].copy;
-        if (copy->promoted && copy->caught_up_at != 0 &&
-            copy->caught_up_at >= now - checker_slack(c)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool has_unclean_primary(const struct sim_checker *c)
-{
-    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        const struct sim_node_truth node = actual_node(c->judge.world, n);
-        if (node.roles_promoted > 0 && node.unclean) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns whether the agent has compared the copy with an unbanned replica that lags too. Writes
- * are then lost whichever wins, and the model does not know which has more [SPEC 9.24]. */
-static bool has_won_among_lagging(const struct sim_checker *c, const struct sim_event *event)
-{
-    const struct scenario_service *service = &c->scenario->services[event->value];
-    bool compares = (service->protection & (CAU_PROTECT_ELECTION | CAU_PROTECT_VETO)) != 0;
-    for (uint32_t i = 0; compares && i < service->role_count; i++) {
-        struct sim_role_truth role;
-        sim_world_role(c->judge.world, service->roles[i], &role);
-        if (role.state == SIM_ROLE_RUNNING && role.node != event->node && !role.in_sync &&
-            !role.banned && c->judge.happened[SIM_REPLICATION_STALLED]) {
-            return true;
-        }
-    }
-    return false;
+    const struct cau_options *options = run_options(c);
+    return scenario_service_is_named(c->scenario, service, options->may_lose_writes,
+                                     options->may_lose_writes_count);
 }
 
 static void check_promotion(struct sim_checker *c, const struct sim_event *event,
@@ -78,13 +26,30 @@ static void check_promotion(struct sim_checker *c, const struct sim_event *event
 {
     const struct judged_copy *copy = &c->judged[event->node].copy;
     bool is_protected = (c->scenario->services[event->value].protection & CAU_PROTECT_BAN) &&
-                        copy->drained_as_replica && !role->waived &&
-                        !has_won_among_lagging(c, event);
+                        copy->drained_as_replica && !role->waived;
     if (is_protected && violates(c, RULE_S103, role->promoted_lagging && !copy->lost_writes)) {
         checker_violation(c, event->at,
                           "S103: the replica on %s is promoted before it has caught up",
                           node_name(c, event->node));
     }
+    c->judge.promoted_without_evidence |= !role->has_evidence || role->banned || role->waived;
+}
+
+/* Notes the first promotion that loses a write while a run has the lock, alive or not. */
+static void note_losses(struct sim_checker *c, const struct sim_event *event)
+{
+    uint32_t losses = 0;
+    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
+        losses += sim_world_losses(c->judge.world, i);
+    }
+    bool is_first =
+        c->judge.writes_lost_at == 0 || !cau_guid_equal(c->judge.losing_run, c->judge.run);
+    if (losses > c->judge.losses && is_first && c->judge.locked_at != SIM_NEVER &&
+        !cau_guid_equal(c->judge.run, (struct cau_guid){}) && !may_lose_writes(c, event->value)) {
+        c->judge.writes_lost_at = event->at;
+        c->judge.losing_run = c->judge.run;
+    }
+    c->judge.losses = losses;
 }
 
 static bool is_measured_replica(const struct sim_checker *c, uint32_t node)
@@ -101,35 +66,18 @@ static bool is_measured_replica(const struct sim_checker *c, uint32_t node)
     return has_primary && has_replica;
 }
 
-/* Notes whether a run's standby is what keeps the node's copy from a primary's writes. That is not
- * so for a stopped copy while an administrator bans it, for a stopped or lagging one while there is
- * no primary, nor for a primary whose standby ends before it has a successor. */
-static void note_standby(struct sim_checker *c, const struct sim_event *event)
+/* A standby without a drain leaves the copy running. */
+static bool runs_in_sync(const struct sim_checker *c, uint32_t node)
 {
-    struct judged_copy *copy = &c->judged[event->node].copy;
-    bool has_primary = false, runs = false, in_sync = false, may_start = false;
-    bool has_other_primary = false;
-    for (uint32_t i = 0; c->has_replicas && i < c->scenario->role_count; i++) {
-        const struct scenario_role *settings = &c->scenario->roles[i];
+    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
         struct sim_role_truth role;
-        if (!settings->promotable) {
-            continue;
-        }
         sim_world_role(c->judge.world, i, &role);
-        bool runs_here = role.node == event->node && role.state == SIM_ROLE_RUNNING;
-        has_primary |= role.promoted;
-        has_other_primary |= role.promoted && role.node != event->node;
-        runs |= runs_here;
-        in_sync |= runs_here && role.in_sync;
-        may_start |= !sim_world_is_banned(c->judge.world, settings->service, event->node);
+        if (c->scenario->roles[i].promotable && role.node == node &&
+            role.state == SIM_ROLE_RUNNING && role.in_sync) {
+            return true;
+        }
     }
-    /* A standby without a drain has left the copy running. */
-    if (event->kind == SIM_RESUMED && (in_sync || copy->awaits_successor)) {
-        copy->drained = copy->drained_as_replica = false;
-    } else {
-        copy->drained |= in_sync || (has_primary && (runs || may_start));
-    }
-    copy->awaits_successor = event->kind == SIM_SUSPENDED && has_primary && !has_other_primary;
+    return false;
 }
 
 static bool has_banned_copy(const struct sim_checker *c)
@@ -154,39 +102,12 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
     }
     if (role.promoted && !copy->promoted) {
         check_promotion(c, event, &role);
-        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-            c->judged[n].copy.awaits_successor = false;
-        }
-        /* Replication can be measured only until the primary goes, or its node is unclean. */
-        c->judge.promoted_unmeasured |=
-            copy->caught_up_at != 0 &&
-            (copy->caught_up_at >= c->judge.primary_left_at - checker_slack(c) ||
-             copy->primary_was_unclean || c->has_impairments);
-        c->judge.promoted_unconfirmed |= c->judge.left_unconfirmed;
-        /* Where no ban is written beforehand, only a witness can know [SPEC 9.25]. */
-        bool can_be_known = was_always_watched(c) ||
-                            (c->scenario->services[event->value].protection & CAU_PROTECT_BAN);
-        if (can_be_known && !copy->lost_writes && copy->drained &&
-            c->scenario->roles[index].probed && role.promoted_lagging &&
-            c->judge.writes_lost_at == 0 && c->judge.locked_at != SIM_NEVER) {
-            c->judge.writes_lost_at = event->at;
-        }
-    } else if (!role.promoted && copy->promoted) {
-        c->judge.primary_left_at = event->at;
-        copy->promoted = false;
-        c->judge.promoted_unmeasured |= has_new_second_primary(c, event->at);
-        if (c->judge.writes_lost_at == event->at) { /* no view can show so brief a promotion */
-            c->judge.writes_lost_at = 0;
-        }
     }
-    bool lags_from_start = !c->scenario->roles[index].in_sync && copy->caught_up_at == 0;
-    if ((copy->lags || lags_from_start) && role.in_sync) {
-        copy->caught_up_at = event->at;
-        copy->primary_was_unclean = has_unclean_primary(c);
-        copy->drained = copy->drained_as_replica = false;
-    }
+    copy->drained_as_replica &=
+        !(role.in_sync && (copy->lags || !c->scenario->roles[index].in_sync));
     copy->lags = !role.in_sync;
     copy->promoted = role.promoted;
+    copy->was_primary |= role.promoted || c->scenario->roles[index].promoted;
     copy->lost_writes = role.promoted_lagging;
 }
 
@@ -251,69 +172,157 @@ static void check_lag_is_banned(struct sim_checker *c, sim_nsec now)
     }
 }
 
-/* Returns whether a drained copy was promoted with writes missing, long enough before `at`. */
+/* Without other faults, a banned copy that is in sync loses its ban, whoever has died meanwhile. */
+static void check_ban_is_lifted(struct sim_checker *c, sim_nsec now)
+{
+    const struct scenario *s = c->scenario;
+    for (uint32_t i = 0; i < s->fault_count; i++) {
+        if (s->faults[i].kind != FAULT_COORDINATOR_DEATH) {
+            return;
+        }
+    }
+    for (uint32_t i = 0; i < s->role_count && !c->has_impairments && !c->lossy; i++) {
+        struct sim_role_truth role;
+        struct sim_service_truth service;
+        if (!s->roles[i].promotable) {
+            continue;
+        }
+        sim_world_role(c->judge.world, i, &role);
+        sim_world_service(c->judge.world, s->roles[i].service, &service);
+        struct judged_copy *copy = &c->judged[s->roles[i].node].copy;
+        bool is_due = role.banned && !role.needs_rebuild && role.in_sync && service.up &&
+                      role.state == SIM_ROLE_RUNNING && !c->judge.happened[SIM_QUORUM_LOST] &&
+                      actual_node(c->judge.world, role.node).standby == CAU_STANDBY_NO;
+        copy->in_sync_since = !is_due ? 0 : copy->in_sync_since != 0 ? copy->in_sync_since : now;
+        if (copy->in_sync_since != 0 &&
+            violates(c, RULE_S103,
+                     now > copy->in_sync_since + s->roles[i].monitor + checker_slack(c))) {
+            checker_violation(c, now, "S103: the replica on %s is in sync, but still banned",
+                              node_name(c, s->roles[i].node));
+        }
+    }
+}
+
+/* Returns whether writes were lost during this run, so long before `at` that it must know. */
 static bool is_loss_known(const struct sim_checker *c, sim_nsec at)
 {
-    return c->judge.writes_lost_at != 0 && c->judge.writes_lost_at < at - checker_slack(c);
+    return c->judge.writes_lost_at != 0 && cau_guid_equal(c->judge.losing_run, c->judge.run) &&
+           c->judge.writes_lost_at < at - checker_slack(c);
+}
+
+/* Returns a service that the update of the node could cost writes, or CAU_NO_NODE [SPEC 9.26]. */
+static uint32_t find_unprotected(const struct sim_checker *c, uint32_t node)
+{
+    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
+        const struct scenario_role *settings = &c->scenario->roles[i];
+        const struct scenario_service *service = &c->scenario->services[settings->service];
+        if (!settings->unmeasured && !settings->in_bundle && !settings->starts_alone) {
+            continue;
+        }
+        struct sim_role_truth role;
+        sim_world_role(c->judge.world, i, &role);
+        bool is_at_risk = settings->starts_alone || (settings->in_bundle && settings->probed) ||
+                          (settings->unmeasured && settings->promotable && role.promoted);
+        if (is_at_risk && role.node == node && role.state == SIM_ROLE_RUNNING && service->guarded &&
+            service->role_count > 1 && !settings->stateless &&
+            !may_lose_writes(c, settings->service)) {
+            return settings->service;
+        }
+    }
+    return CAU_NO_NODE;
+}
+
+static void on_suspended(struct sim_checker *c, const struct sim_event *event)
+{
+    const struct cau_policy *policy = &c->scenario->coordinators[event->coordinator].options.policy;
+    c->judged[event->node].copy.drained_as_replica =
+        policy->recover_limit_ms > 0 && is_measured_replica(c, event->node);
+    if (was_always_watched(c) && violates(c, RULE_S94, is_loss_known(c, event->sent_at))) {
+        checker_violation(c, event->at, "S94: %s is drained although writes were lost",
+                          node_name(c, event->node));
+    }
+    bool is_guarded = policy->pause == CAU_PAUSE_AUTO && c->scenario->node_count > 1;
+    if (is_guarded && violates(c, RULE_S104, find_unprotected(c, event->node) != CAU_NO_NODE)) {
+        checker_violation(c, event->at, "S104: %s is drained with a service that nothing protects",
+                          node_name(c, event->node));
+    }
+}
+
+/* In a quiet cluster, a new run is refused before it takes the lock. */
+static void check_may_begin(struct sim_checker *c)
+{
+    bool is_judged = c->run.lockings == 1 && c->scenario->fault_count == 0 &&
+                     c->scenario->coordinator_count == 1 && !run_options(c)->force_recovery;
+    for (uint32_t n = 0; is_judged && n < c->scenario->node_count; n++) {
+        if (!checker_is_excluded(c, c->run.holder, n) &&
+            violates(c, RULE_S104, find_unprotected(c, n) != CAU_NO_NODE)) {
+            checker_violation(c, c->now,
+                              "S104: the run begins although it cannot protect a service on %s",
+                              node_name(c, n));
+        }
+    }
 }
 
 void lost_writes_event(struct sim_checker *c, const struct sim_event *event)
 {
+    if (!c->has_replicas) {
+        return;
+    }
     if (c->judge.happened[SIM_REPLICATION_STALLED]) {
         check_lag_is_banned(c, event->at);
     }
+    check_ban_is_lifted(c, event->at);
     if (event->kind == SIM_SERVICE_CHANGED && c->scenario->services[event->value].promotable) {
         const struct scenario_service *service = &c->scenario->services[event->value];
+        note_losses(c, event);
         for (uint32_t i = 0; i < service->role_count; i++) {
             on_replica_changed(c, event, service->roles[i]);
         }
     } else if (event->kind == SIM_RESUMED) {
-        note_standby(c, event);
+        c->judged[event->node].copy.drained_as_replica &= !runs_in_sync(c, event->node);
     } else if (event->kind == SIM_SUSPENDED) {
-        note_standby(c, event);
-        c->judged[event->node].copy.drained_as_replica =
-            c->has_replicas &&
-            c->scenario->coordinators[event->coordinator].options.policy.recover_limit_ms > 0 &&
-            is_measured_replica(c, event->node);
-        if (was_always_watched(c) && run_options(c)->policy.recover_limit_ms > 0 &&
-            violates(c, RULE_S94, is_loss_known(c, event->sent_at))) {
-            checker_violation(c, event->at, "S94: %s is drained although writes were lost",
-                              node_name(c, event->node));
-        }
+        on_suspended(c, event);
     }
 }
 
-void lost_writes_check_result(struct sim_checker *c, const struct cau_record *result)
+static void check_result(struct sim_checker *c, const struct cau_record *result)
 {
+    const struct cau_options *options = run_options(c);
     bool is_noted = (result->notes & CAU_NOTE_LAGGING_PROMOTED) != 0;
-    bool may_be_true = sim_world_stale_promotion(c->judge.world) != CAU_NO_NODE ||
-                       c->judge.promoted_unmeasured || c->judge.promoted_unconfirmed;
-    enum sim_exemption unseen = exempt_if(!was_always_watched(c), EXEMPT_RECENT_FAULT);
-    if (violates_unless(c, RULE_S74, is_noted && !may_be_true, unseen)) {
-        checker_violation(c, c->now, "S74: LaggingPromoted is noted, but did not happen");
+    bool succeeds = result->status == CAU_STATUS_SUCCEEDED;
+    bool has_lost =
+        c->judge.writes_lost_at != 0 && cau_guid_equal(c->judge.losing_run, c->judge.run);
+    /* This check must never get an exemption. */
+    if (violates(c, RULE_S94, succeeds && (has_lost || is_noted))) {
+        checker_violation(c, c->now, "S94: the run succeeds although writes %s lost",
+                          has_lost ? "were" : "may be");
     }
-    /* A ban is what tells a successor that a replica was still catching up. */
-    const struct cau_policy *policy = &run_options(c)->policy;
-    bool sees_cluster = !(result->notes & (CAU_NOTE_NOT_OBSERVED | CAU_NOTE_NO_QUORUM));
-    if (violates_unless(c, RULE_S94,
-                        policy->recover_limit_ms > 0 && !is_noted && is_loss_known(c, c->now),
-                        sees_cluster ? EXEMPT_NONE : unseen)) {
+    bool sees_cluster = cau_reason_has(result->why, CAU_REASON_STOPS_RUN) || was_always_watched(c);
+    sees_cluster &= !(result->notes & (CAU_NOTE_NOT_OBSERVED | CAU_NOTE_NO_QUORUM));
+    if (sees_cluster && violates(c, RULE_S94, !is_noted && is_loss_known(c, c->now - PROOF_WAIT))) {
         checker_violation(c, c->now, "S94: writes were lost, but LaggingPromoted is not noted");
     }
-    if (violates(c, RULE_S94,
-                 is_noted && result->status == CAU_STATUS_SUCCEEDED &&
-                     !(result->notes & CAU_NOTE_RECOVERED))) {
-        checker_violation(c, c->now, "S94: the run succeeds although writes may be lost");
+    if (violates_unless(c, RULE_S74, is_noted && !c->judge.promoted_without_evidence,
+                        exempt_if(!was_always_watched(c), EXEMPT_RECENT_FAULT))) {
+        checker_violation(c, c->now,
+                          "S74: LaggingPromoted is noted, but each promotion has a proof");
     }
-    bool succeeds = result->status == CAU_STATUS_SUCCEEDED && policy->recover_limit_ms > 0 &&
-                    !run_options(c)->force_recovery && !run_options(c)->what_if;
-    if (succeeds && c->has_replicas && violates(c, RULE_S103, has_banned_copy(c))) {
+    if (succeeds && options->policy.recover_limit_ms > 0 && !options->force_recovery &&
+        violates(c, RULE_S103, has_banned_copy(c))) {
         checker_violation(c, c->now, "S103: the run succeeds although a copy is still banned");
     }
-    c->judge.writes_lost_at = 0;
-    c->judge.left_unconfirmed = has_unconfirmed_copy(c);
-    c->judge.promoted_unconfirmed &= c->judge.left_unconfirmed;
-    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        c->judged[n].copy.drained = false;
+    c->judge.writes_lost_at = is_noted ? 0 : c->judge.writes_lost_at;
+}
+
+void lost_writes_record(struct sim_checker *c, const struct cau_record *record)
+{
+    if (!c->has_replicas || run_options(c)->what_if) {
+        return;
+    }
+    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
+        c->judge.run = record->run;
+        check_may_begin(c);
+    } else if (record->type == CAU_REC_CLUSTER_RESULT) {
+        check_result(c, record);
     }
 }

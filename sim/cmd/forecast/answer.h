@@ -66,6 +66,8 @@ void forecast_output_caveats(struct output *out, const struct forecast_answer *a
  */
 void forecast_append_rejoin_obstacle(struct cau_text *text, const struct forecast_answer *answer,
                                      uint32_t service_id);
+/* Appends the services that a run refuses, and the ways out [SPEC 9.26]. */
+void forecast_append_hazards(struct cau_text *text, const struct forecast_answer *answer);
 /* The caveat about lost writes, in one line. */
 void forecast_output_data_risk(struct output *out, const struct forecast_answer *answer);
 

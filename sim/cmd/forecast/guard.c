@@ -5,6 +5,7 @@
 #include "core/util/strv.h"
 #include "sim/cmd/forecast/answer.h"
 #include "sim/study/forecast_services.h"
+#include "sim/world/services/hazards.h"
 
 #include <inttypes.h>
 
@@ -442,6 +443,22 @@ void forecast_append_rejoin_obstacle(struct cau_text *text, const struct forecas
                             "%s: " LEAVES_LOCK_FILE "; exclude the primary's node, and "
                             "switch over manually",
                             service->name);
+        }
+    }
+}
+
+void forecast_append_hazards(struct cau_text *text, const struct forecast_answer *answer)
+{
+    const struct scenario *scenario = answer->scenario;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        struct cau_service row = {.serves = scenario->services[i].guarded,
+                                  .configured = scenario->services[i].role_count};
+        sim_describe_hazards(scenario, i, &scenario->options, &row);
+        enum cau_hazard hazard =
+            cau_service_hazard(&row, CAU_INSTANCE_RUNNING | CAU_INSTANCE_PROMOTED);
+        if (hazard != CAU_HAZARD_NONE) {
+            CAU_OWNED char *message = cau_risk_of_hazard(scenario->services[i].name, hazard, NULL);
+            cau_text_item(text, "; ", "%s", message);
         }
     }
 }

@@ -381,7 +381,6 @@ static const char *const risks[CAMPAIGN_EVENTS] = {
     [CAMPAIGN_QUORUM_LOST] = "quorum is lost",
     [CAMPAIGN_LEFT_SUSPENDED] = "a node stays out of service",
     [CAMPAIGN_NOT_ENDED] = "the run does not end",
-    [CAMPAIGN_WRITES_LOST] = "writes are lost, because an outdated replica is promoted",
 };
 
 /* Durations alone can fail a node. What happens in every run has a line of its own, except for lost
@@ -450,17 +449,25 @@ static void say_risks(const struct answer *answer)
     struct cau_text *text = answer->text;
     char share[MEASURE_TEXT_MAX];
     uint32_t count = 0;
-    for (uint32_t i = 0; i <= CAMPAIGN_EVENTS; i++) {
-        const char *what = i < CAMPAIGN_EVENTS ? risks[i] : "a service is still down an hour later";
-        const struct sim_count *seen =
-            i < CAMPAIGN_EVENTS ? &estimate->events[i] : &estimate->services_lost;
-        if (what == NULL || seen->probability <= 0) {
-            continue;
-        }
-        cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" : "",
-                        format_count(seen, share), what);
-        if (i < CAMPAIGN_EVENTS) {
+    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
+        if (risks[i] != NULL && estimate->events[i].probability > 0) {
+            cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" : "",
+                            format_count(&estimate->events[i], share), risks[i]);
             append_without_earlier_faults(text, estimate, i);
+        }
+    }
+    const struct {
+        const struct sim_count *seen;
+        const char *what;
+    } harms[] = {
+        {&estimate->outdated_promoted, "writes are lost, because an outdated replica is promoted"},
+        {&estimate->lag_lost, "a failure of the primary loses its last writes, as it would without "
+                              "the run, because replication is asynchronous"},
+        {&estimate->services_lost, "a service is still down an hour later"}};
+    for (size_t i = 0; i < ARRAY_SIZE(harms); i++) {
+        if (harms[i].seen->probability > 0) {
+            cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" : "",
+                            format_count(harms[i].seen, share), harms[i].what);
         }
     }
     if (count == 0) {

@@ -64,6 +64,9 @@ static bool still_applies(const struct plan *plan, const cJSON *finding)
         is_excluded(plan, json_get_string(finding, "Node", ""))) {
         return false;
     }
+    if (has_reason(finding, CAU_WHY_UNPROTECTED)) {
+        return is_simulated(plan, finding);
+    }
     if (streq(rule, "dlm")) {
         return options->policy.pause == CAU_PAUSE_NO_DRAIN;
     }
@@ -133,6 +136,8 @@ static void add_failure(struct plan *plan, const char *what, uint32_t node, uint
                         json_get_string(finding, "Rule", ""));
     } else if (why == CAU_WHY_SERVICE_FAILED || why == CAU_WHY_SERVICE_NOT_RECOVERED) {
         forecast_append_rejoin_obstacle(&cause, answer, service);
+    } else if (why == CAU_WHY_UNPROTECTED) {
+        forecast_append_hazards(&cause, answer);
     }
     if (cause.size == 0) {
         cau_text_say(&cause, node == CAU_NO_NODE ? cau_sentence_reason(why)

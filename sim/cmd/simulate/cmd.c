@@ -381,13 +381,6 @@ static cJSON *make_context(const struct sim_measurement *run, const struct sim_h
         json_append(cJSON_GetObjectItemCaseSensitive(context, "Warnings"),
                     cJSON_CreateString(downtime));
     }
-    if (run->meter.stale_service != CAU_NO_NODE) {
-        CAU_OWNED char *loss = xasprintf(
-            "writes were lost, because an outdated replica of %s was promoted; a real run "
-            "would not report that",
-            run->scenario->services[run->meter.stale_service].name);
-        json_set_string(simulation, "LostWrites", loss);
-    }
     json_set_string(simulation, "Later", later);
     json_set_string(simulation, "Assumed", assumed);
     json_set(simulation, "Experiments", experiments_suggest(&run->outcome, context, report));

@@ -165,6 +165,12 @@ static size_t describe_count(struct cau_text *text, const struct sim_requirement
         cau_text_printf(text, "; apart from that, %g%s of the runs begin without quorum",
                         scale * known_probability(&estimate->no_quorum_before), unit);
     }
+    if (requirement->event == CAMPAIGN_WRITES_LOST && estimate->lag_lost.probability > 0) {
+        cau_text_printf(
+            text,
+            "; in %g%s of the runs, a crash costs only the usual lag of an asynchronous replica",
+            scale * known_probability(&estimate->lag_lost), unit);
+    }
     return conditions_at;
 }
 

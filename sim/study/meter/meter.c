@@ -112,6 +112,15 @@ static uint32_t count_outdated_promotions(const struct sim_meter *meter,
     return count;
 }
 
+static uint32_t count_losses(const struct sim_meter *meter, const struct sim_world *world)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < meter->scenario->service_count; i++) {
+        count += sim_world_losses(world, i);
+    }
+    return count;
+}
+
 void sim_meter_event(struct sim_meter *meter, const struct sim_world *world,
                      const struct sim_event *event)
 {
@@ -133,6 +142,7 @@ void sim_meter_event(struct sim_meter *meter, const struct sim_world *world,
     if (meter->inherited && (begins_fault[event->kind] || disturbs[event->kind])) {
         meter->inherited = false;
         meter->inherited_promotions = count_outdated_promotions(meter, world);
+        meter->inherited_losses = count_losses(meter, world);
     }
     if (event->kind == SIM_SERVICE_CHANGED) {
         service_meter_poll(&meter->services[event->value], world, event->value, meter->inherited);
@@ -170,8 +180,9 @@ void sim_meter_run_over(struct sim_meter *meter, const struct sim_world *world)
 void sim_meter_end(struct sim_meter *meter, const struct sim_world *world, sim_nsec end)
 {
     meter->stale_service = sim_world_stale_promotion(world);
-    meter->writes_lost = meter->stale_service != CAU_NO_NODE && !meter->inherited &&
-                         count_outdated_promotions(meter, world) > meter->inherited_promotions;
+    meter->writes_lost = !meter->inherited && count_losses(meter, world) > meter->inherited_losses;
+    meter->lost_only_lag = meter->writes_lost &&
+                           count_outdated_promotions(meter, world) == meter->inherited_promotions;
     meter->fencing_failed = sim_world_fencing_has_failed(world);
     meter->end = end;
     node_meter_end(&meter->nodes, world);
@@ -248,6 +259,7 @@ void sim_meter_read(struct sim_meter *meter, const struct sim_outcome *outcome, 
     ret->of[RESULT_PAST_TRACE] = meter->outlasts_trace;
     service_meter_read(meter->services, scenario->service_count, ret);
     ret->of[RESULT_WRITES_LOST] = meter->writes_lost;
+    ret->lost_only_lag = meter->lost_only_lag;
     ret->of[RESULT_QUORUM_LOSSES] = quorum->losses;
     ret->of[RESULT_NO_QUORUM] =
         (quorum->total + (quorum->since != SIM_NEVER ? meter->end - quorum->since : 0)) / MSEC;

@@ -32,7 +32,9 @@ struct sim_meter {
     bool guessed;                      /* a placement, because the scenario does not know it */
     uint32_t stale_service; /* this and the next after sim_meter_end: sim_world_stale_promotion() */
     bool fencing_failed, outlasts_trace;
-    bool writes_lost; /* after sim_meter_end: an outdated promotion that is not inherited */
+    bool writes_lost;   /* after sim_meter_end: by a promotion that is not inherited */
+    bool lost_only_lag; /* likewise; as in struct result */
+    uint32_t inherited_losses;
     uint32_t inherited_promotions; /* of outdated replicas */
     bool begun, run_is_over;
     sim_nsec started_at; /* of the first coordinator, if that began the measurement; or SIM_NEVER */

@@ -83,7 +83,8 @@
     X(NO_QUORUM_BEFORE, "no_quorum_before", "", NUMBER, NULL, 1,                                   \
       "1 if such faults alone cost quorum; that loss and its outages count in no other column")    \
     X(WRITES_LOST, "writes_lost", "", NUMBER, NULL, 1,                                             \
-      "1 if an outdated replica was promoted, which loses the writes that it has missed")          \
+      "1 if a promotion lost writes: of an outdated replica, or of an asynchronous one after a "   \
+      "crash")                                                                                     \
     X(PAST_WINDOW, "past_window_ms", "ms", NUMBER, NULL, 1,                                        \
       "time from the close of the first window to the end of the run; 0 if it has ended by then")  \
     X(STOP_REASON, "stop_reason", "", REASON, NULL, 1,                                             \
@@ -140,6 +141,7 @@ struct result {
     uint32_t down_too_long; /* a bit for each requirement on downtime whose event happened */
     uint32_t unasked_out;   /* the most nodes out when a placement that matters was guessed */
     bool took_node_out;
+    bool lost_only_lag; /* writes were lost, but only as in any crash of an asynchronous primary */
     bool hides_failure; /* see sim_hidden_failures */
 };
 

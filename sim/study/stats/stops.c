@@ -66,6 +66,7 @@ const char *stop_option(enum cau_reason why)
         [CAU_WHY_QUORUM_WOULD_BE_LOST] = "quorum_wait_minutes",
         [CAU_WHY_TOO_FEW_INSTANCES] = "min_instances",
         [CAU_WHY_SERVICE_WOULD_STOP] = "may_stop",
+        [CAU_WHY_UNPROTECTED] = "may_lose_writes",
         [CAU_WHY_DRAIN_LOST_SERVICE] = "drain_limit",
         [CAU_WHY_SERVICE_ELECTING] = "drain_limit",
     };

@@ -256,6 +256,37 @@ static void compare_guard(const struct comparison *comparison)
     add_finding(comparison->change, (struct tune_finding){"ServiceGuard", effect, NAN, NAN, text});
 }
 
+/* Lists the services whose writes may be lost under the options of `side`, but not of `other`. */
+static void list_accepted_losses(struct cau_text *text, const struct side *side,
+                                 const struct side *other)
+{
+    const struct scenario *scenario = &side->scenario;
+    const struct cau_options *own = &scenario->options, *others = &other->scenario.options;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        if (scenario_service_is_named(scenario, i, own->may_lose_writes,
+                                      own->may_lose_writes_count) &&
+            !scenario_service_is_named(scenario, i, others->may_lose_writes,
+                                       others->may_lose_writes_count)) {
+            cau_text_item(text, ", ", "%s", scenario->services[i].name);
+        }
+    }
+}
+
+/* The option is less safe even where no simulated run loses a write [SPEC 9.26]. */
+static void compare_accepted_losses(const struct comparison *comparison)
+{
+    CAU_TEXT(added);
+    CAU_TEXT(removed);
+    list_accepted_losses(&added, comparison->after, comparison->before);
+    list_accepted_losses(&removed, comparison->before, comparison->after);
+    enum tune_effect effect =
+        effect_of(comparison, added.size > 0, removed.size > 0, TUNE_LESS_SAFE);
+    char *text = xasprintf("may_lose_writes %s that a run loses writes of %s",
+                           added.size > 0 ? "accepts" : "no longer accepts",
+                           added.size > 0 ? added.data : removed.data);
+    add_finding(comparison->change, (struct tune_finding){"AcceptedLoss", effect, NAN, NAN, text});
+}
+
 static void compare_faults(const struct comparison *comparison)
 {
     static const struct {
@@ -464,6 +495,7 @@ static void list_findings(struct tune_change *ret, const struct pair *pair)
     const struct comparison comparison = {ret, old, new, pair, gives_up(new, old)};
     compare_checks(&comparison);
     compare_guard(&comparison);
+    compare_accepted_losses(&comparison);
     compare_faults(&comparison);
     compare_bad_updates(&comparison);
     compare_past_canaries(&comparison);

@@ -4,6 +4,7 @@
  * Most services have one instance, so one bit for each node is their whole baseline. The others
  * have a row in the tables of counts and hosts. */
 #include "core/caucus.h"
+#include "sim/world/services/hazards.h"
 #include "sim/world/truth.h"
 
 static uint64_t *services_of(const struct sim_world *w, uint32_t node)
@@ -144,25 +145,23 @@ static void describe_clone_settings(const struct sim_world *w, uint32_t coordina
                                     uint32_t service, struct cau_service *ret)
 {
     const struct scenario_service *s = &w->scenario->services[service];
+    const struct cau_options *options = &w->scenario->coordinators[coordinator].options;
     cau_msec monitor = 0;
 
     describe_settings(w, coordinator, service, ret);
-    ret->score_proves_sync = true;
+    sim_describe_hazards(w->scenario, service, options, ret);
     for (uint32_t i = 0; i < s->role_count; i++) {
         const struct scenario_role *role = &w->scenario->roles[s->roles[i]];
 
         monitor = cau_msec_max(monitor, (role->monitor + MS(1) - 1) / MS(1));
         ret->managed |= role->managed && w->maintenance == 0;
-        ret->score_proves_sync &= !role->probed && !role->unmeasured;
     }
     ret->monitor_ms = (uint32_t)cau_msec_min(monitor, UINT32_MAX);
     ret->members = s->role_count;
-    ret->min_instances = scenario_service_minimum(
-        w->scenario, service, &w->scenario->coordinators[coordinator].options, &ret->minimum_given);
-    ret->promotable = s->promotable;
+    ret->min_instances =
+        scenario_service_minimum(w->scenario, service, options, &ret->minimum_given);
     ret->scores_one_replica = s->scores_one_replica;
     ret->needs_primary = s->promoted_count > 0;
-    ret->stateless = w->scenario->roles[s->roles[0]].stateless;
     ret->protection = s->protection;
     ret->elects_late = s->promotable && sim_service_elects_late(w, coordinator, service);
 }

@@ -1,5 +1,5 @@
 /* Describes the simulated replicas to core/services/copies.h, and writes the bans that the
- * core asks for [SPEC 9.24]. Each replica stands for the copy on the node where it began. */
+ * core asks for [SPEC 9.24, 9.25]. Each replica stands for the copy on the node where it began. */
 #include "sim/world/truth.h"
 
 /* Returns a coordinator's records of a service, in the order of its roles. */
@@ -7,6 +7,13 @@ static struct cau_copy_record *records_of(const struct sim_world *w, uint32_t co
                                           uint32_t service)
 {
     return copy_records(w) + (size_t)coordinator * w->copy_count + services(w)[service].first_copy;
+}
+
+static struct cau_succession *succession_of(const struct sim_world *w, uint32_t coordinator,
+                                            uint32_t service)
+{
+    return successions(w) + (size_t)coordinator * w->database_count +
+           services(w)[service].succession;
 }
 
 /* Returns the first service from that one on that has replicas, or the number of services. */
@@ -36,10 +43,16 @@ static uint32_t position_on(const struct sim_world *w, uint32_t service, uint32_
 
 void sim_copies_init(struct sim_world *w)
 {
-    uint32_t count = 0;
+    uint32_t count = 0, databases = 0;
 
+    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        const struct scenario_role *role = &w->scenario->roles[i];
+
+        w->has_hazards |= role->unmeasured || role->in_bundle || role->starts_alone;
+    }
     for (uint32_t i = 0; (i = next_service(w, i)) < w->scenario->service_count; i++) {
         services(w)[i].first_copy = count;
+        services(w)[i].succession = databases++;
         count += w->scenario->services[i].role_count;
     }
 }
@@ -77,6 +90,7 @@ void sim_copy_set_ban(struct sim_world *w, uint32_t role, enum cau_ban ban)
         services(w)[w->scenario->roles[role].service].replicas_current = false;
     }
     r->ban = (uint8_t)ban;
+    r->has_lifter &= cau_ban_is_in_force(r->ban);
     r->primary_changed &= cau_ban_is_in_force(r->ban);
     r->outranks &= ban != CAU_BAN_NONE || r->counted == 0; /* its monitor has run by now */
     sim_service_recount(w, role);
@@ -181,6 +195,13 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t observer, uin
 
     return (struct cau_copy){
         .rank = instance & CAU_INSTANCE_SCORED ? cau_replica_rank(s->score) : 0,
+        .term = r->term,
+        .follows = r->follows,
+        .follows_shutdown = r->follows_shutdown,
+        .is_synchronous =
+            r->counted != 0 &&
+            (sim_is_patroni(w) ? r->is_synchronous && scenario_replica_lag(w->scenario, s) == 0
+                               : s->lag == 0 && r->in_sync),
         .instance = instance,
         .ban = r->ban,
         .in_sync = s->probed && !is_behind ? CAU_FACT_GOOD : CAU_FACT_UNKNOWN,
@@ -195,11 +216,14 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t observer, uin
         .is_planned = r->node != NONE,
         .primary_changed = r->primary_changed,
         .failed_as_primary = r->failed_as_primary,
-        .will_be_demoted =
-            is_demoting(r) || (r->phase == REPLICA_PROMOTED &&
-                               sim_primary_node(w, w->scenario->roles[role].service, node) != node),
-        .strands_follower =
-            (instance & CAU_INSTANCE_PROMOTED) && sim_promotion_strands_follower(w, role)};
+        .will_be_demoted = is_demoting(r) ||
+                           (r->phase == REPLICA_PROMOTED &&
+                            sim_primary_node(w, w->scenario->roles[role].service, node) != node)};
+}
+
+struct cau_copy sim_copy_describe_locally(struct sim_world *w, uint32_t role)
+{
+    return describe_copy(w, roles(w)[role].node, role, &(struct primary_facts){});
 }
 
 /* Fills the world's scratch list of copies, and the service's row. */
@@ -235,11 +259,7 @@ void sim_copies_drain(struct sim_world *w, const struct op *o)
         roles(w)[s->roles[drained]].ran_at_drain = roles(w)[s->roles[drained]].counted != 0;
         roles(w)[s->roles[drained]].hold = (uint8_t)cau_drain_holds_copy(&all, drained);
         for (uint32_t k = 0; o->bans_copies && k < s->role_count; k++) {
-            bool bans_primary = sim_is_patroni(w) && k == drained && s->role_count > 1 &&
-                                o->mode != CAU_PAUSE_NO_DRAIN &&
-                                roles(w)[s->roles[k]].phase == REPLICA_PROMOTED;
-
-            if ((bans_primary || cau_drain_bans_copy(&all, drained, k, false)) &&
+            if (cau_drain_bans_copy(&all, drained, k, false) &&
                 sim_can_mark_node(w, o->coordinator, w->scenario->roles[s->roles[k]].node)) {
                 sim_copy_set_ban(w, s->roles[k], CAU_BAN_PROMOTION);
             }
@@ -247,66 +267,115 @@ void sim_copies_drain(struct sim_world *w, const struct op *o)
     }
 }
 
+/* Updates the record of the primary. It begins anew while no run has the lock. */
+static void update_succession(struct sim_world *w, uint32_t coordinator, uint32_t service,
+                              const struct cau_copies *all, bool is_free)
+{
+    const struct scenario_service *s = &w->scenario->services[service];
+    struct cau_succession *succession = succession_of(w, coordinator, service);
+    const struct cau_succession before = *succession;
+
+    if (is_free) {
+        *succession = (struct cau_succession){};
+    } else if (!succession->primary.is_recorded) {
+        succession->primary = services(w)[service].stored_primary;
+    }
+    cau_succession_update(succession, all, sim_world_clock(w, coordinator, w->now));
+    for (uint32_t i = 0; i < s->role_count && (before.successor != succession->successor ||
+                                               before.is_unproven != succession->is_unproven);
+         i++) {
+        sim_touch_for(w, coordinator, w->scenario->roles[s->roles[i]].node);
+    }
+    coords(w)[coordinator].has_copy_facts |= succession->successor != 0;
+}
+
 static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t observer,
                            uint32_t service)
 {
     const struct scenario_service *s = &w->scenario->services[service];
+    const struct replica *store = sim_store_at(w, observer);
     struct cau_copy_record *records = records_of(w, coordinator, service),
                            *before = earlier_records(w);
     struct cau_service row;
     const struct cau_copies all = describe_service(w, coordinator, observer, service, &row);
+    bool is_free = sim_quorate(w, observer) && store->lock.phase == CAU_LOCK_FREE;
 
+    update_succession(w, coordinator, service, &all, is_free);
     memcpy(before, records, s->role_count * sizeof *records);
-    if (sim_quorate(w, observer)) {
+    if (is_free) { /* no run, or it rests */
+        memset(records, 0, s->role_count * sizeof *records);
+    } else if (sim_quorate(w, observer)) {
         cau_copies_update(records, &all, sim_world_clock(w, coordinator, w->now));
-    } else {
-        cau_copies_check_promotion(records, &all);
     }
     for (uint32_t i = 0; i < s->role_count; i++) {
         if (memcmp(&records[i], &before[i], sizeof *before) != 0) {
             sim_touch_for(w, coordinator, w->scenario->roles[s->roles[i]].node);
         }
-        coords(w)[coordinator].has_copy_facts |= records[i].state == CAU_COPY_OUTDATED ||
-                                                 records[i].ban_is_due ||
-                                                 records[i].promoted_outdated;
+        coords(w)[coordinator].has_copy_facts |=
+            records[i].state == CAU_COPY_OUTDATED || records[i].ban_is_due;
+    }
+    if (store->mark != 0 && store->mark == coords(w)[coordinator].lock_mark &&
+        w->scenario->coordinators[coordinator].options.policy.recover_limit_ms > 0) {
+        sim_lifters_start(w, coordinator, service);
     }
 }
 
 void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t observer)
 {
-    struct cau_copy_record *records = copy_records(w) + (size_t)coordinator * w->copy_count;
     bool has_quorum = observer != NONE && sim_quorate(w, observer);
 
     if (w->copy_count == 0 || coords(w)[coordinator].is_rival) {
         return;
     }
-    if (has_quorum && sim_store_at(w, observer)->lock.phase == CAU_LOCK_FREE) {
-        memset(records, 0, w->copy_count * sizeof *records); /* no run, or it rests */
-        for (uint32_t n = 0; coords(w)[coordinator].has_copy_facts && n < w->scenario->node_count;
-             n++) {
-            sim_touch_for(w, coordinator, n);
-        }
-        coords(w)[coordinator].has_copy_facts = false;
-        return;
-    }
     coords(w)[coordinator].has_copy_facts &= observer == NONE;
-    for (uint32_t i = 0; observer != NONE && (i = next_service(w, i)) < w->scenario->service_count;
-         i++) {
-        update_service(w, coordinator, observer, i);
+    for (uint32_t i = 0; (i = next_service(w, i)) < w->scenario->service_count; i++) {
+        if (observer != NONE) {
+            update_service(w, coordinator, observer, i);
+        }
+        if (has_quorum) {
+            continue;
+        }
+        cau_succession_lose_sight(succession_of(w, coordinator, i));
+        for (uint32_t k = 0; k < w->scenario->services[i].role_count; k++) {
+            cau_copy_lose_sight(&records_of(w, coordinator, i)[k],
+                                sim_world_clock(w, coordinator, w->now));
+        }
     }
-    for (uint32_t i = 0; !has_quorum && i < w->copy_count; i++) {
-        cau_copy_lose_sight(&records[i], sim_world_clock(w, coordinator, w->now));
+}
+
+void sim_copies_lock_written(struct sim_world *w, const struct op *o)
+{
+    for (uint32_t i = 0; (i = next_service(w, i)) < w->scenario->service_count; i++) {
+        services(w)[i].stored_primary = o->want.phase != CAU_LOCK_FREE
+                                            ? succession_of(w, o->coordinator, i)->primary
+                                            : (struct cau_primary){};
     }
 }
 
 void sim_copies_facts(const struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
 {
     for (uint32_t i = 0; (i = next_service(w, i)) < w->scenario->service_count; i++) {
-        uint32_t position = position_on(w, i, facts->node);
+        const struct cau_succession *succession = succession_of(w, coordinator, i);
+        uint32_t position = position_on(w, i, facts->node), id = w->scenario->services[i].id;
 
-        if (position != NONE) {
-            cau_facts_add_copy(facts, w->scenario->services[i].id,
-                               &records_of(w, coordinator, i)[position]);
+        if (position == NONE) {
+            continue;
+        }
+        cau_facts_add_copy(facts, id, &records_of(w, coordinator, i)[position]);
+        if (cau_succession_subject(succession) == position + 1) {
+            cau_facts_add_succession(facts, id, succession);
+        }
+    }
+}
+
+void sim_hazard_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
+{
+    for (uint32_t i = nodes(w)[facts->node].first_role; i != NONE; i = roles(w)[i].next) {
+        struct cau_service row;
+
+        sim_baseline_describe(w, coordinator, w->scenario->roles[i].service, &row);
+        if (cau_service_hazard(&row, roles(w)[i].instance) != CAU_HAZARD_NONE) {
+            facts->unprotected = row.id;
         }
     }
 }

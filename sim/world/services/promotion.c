@@ -33,6 +33,11 @@ void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase ph
 {
     struct role *r = &roles(w)[role];
 
+    if (phase == REPLICA_PROMOTED) {
+        sim_positions_promote(w, role);
+    } else if (phase == REPLICA_UNPROMOTED && is_primary(r)) {
+        sim_positions_demote(w, role);
+    }
     r->lost_as_primary &= phase == REPLICA_UNPROMOTED;
     nodes(w)[r->node].promoted -= is_primary(r);
     r->phase = (uint8_t)phase;
@@ -129,7 +134,7 @@ static void renew_replica(struct sim_world *w, uint32_t role)
         r->replaced |= r->was_primary;
     } else if (!running && r->outdated_at == w->now && w->now > 0) {
         r->in_sync = true; /* the primary has left at the same moment, and taken no write */
-    } else if (can_sync && r->in_sync && is_stalled(r)) {
+    } else if (can_sync && r->in_sync && is_stalled(r) && !sim_writes_wait_for(w, role)) {
         r->outdated_at = w->now;
         r->in_sync = false;
         /* An agent whose score proves the sync withdraws it before a write is acknowledged. */
@@ -138,24 +143,25 @@ static void renew_replica(struct sim_world *w, uint32_t role)
     }
     if (r->scored && r->phase == REPLICA_UNPROMOTED &&
         (r->state == SIM_ROLE_LOST ||
+         (!running && (service_at(w, s->service)->protection & CAU_PROTECT_FRESH_SCORE)) ||
          (has_primary && (s->elects_late || (compares_copies(w, s) && !r->in_sync))))) {
         r->scored = false;
         sim_touch(w, r->node != NONE ? r->node : s->node);
     }
-    keep_catch_up(w, role, running && can_sync && !r->in_sync && !is_stalled(r));
+    keep_catch_up(w, role, running && !r->in_sync && !is_stalled(r) && sim_replica_is_fed(w, role));
     sim_timer_keep(w, &r->timer_score, deserves_score(w, role) != r->scored, s->monitor,
                    TIMER_SCORE, role);
 }
 
 /* The first monitor follows a start at once, so a new score is there for the next transition. An
- * outdated one stays for a monitor interval, as it does with the least careful agents. */
+ * outdated one stays for a monitor interval, unless the agent has withdrawn it at the stop. */
 void sim_promotion_started(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
 
     r->in_sync |= s->catch_up.law == LAW_FIXED && s->catch_up.a == 0 && !is_stalled(r) &&
-                  sim_replica_has_source(w, s->service);
+                  sim_replica_is_fed(w, role);
     r->started_alone =
         service_at(w, s->service)->waits_for_copies && !sim_replica_has_source(w, s->service);
     r->scored = (r->scored && !r->started_alone) || deserves_score(w, role);
@@ -249,7 +255,7 @@ bool sim_promotion_is_candidate(struct sim_world *w, uint32_t role)
     const struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    if ((service_at(w, s->service)->protection & CAU_PROTECT_VETO) && loses_election(w, role)) {
+    if (service_at(w, s->service)->vetoes_promotion && loses_election(w, role)) {
         return false;
     }
     return r->state == SIM_ROLE_RUNNING && r->phase == REPLICA_UNPROMOTED && r->scored &&
@@ -570,21 +576,6 @@ void sim_promotion_run(struct sim_world *w, bool act)
     }
 }
 
-/* Is a replica that has all writes promoted, or about to be? Beside it, no other loses any. */
-static bool has_current_primary(const struct sim_world *w, uint32_t service)
-{
-    const struct scenario_service *s = service_at(w, service);
-
-    for (uint32_t i = 0; i < s->role_count; i++) {
-        const struct role *r = &roles(w)[s->roles[i]];
-
-        if (r->in_sync && (r->phase == REPLICA_PROMOTED || r->phase == REPLICA_PROMOTING)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The agent mysql points all replicas at the new primary's position, whatever they still lack. */
 static void redirect_replicas(struct sim_world *w, const struct scenario_service *service)
 {
@@ -603,8 +594,6 @@ void sim_promotion_action_ended(struct sim_world *w, uint32_t role)
     const struct scenario_role *s = &w->scenario->roles[role];
     bool promoted = r->phase == REPLICA_PROMOTING;
 
-    r->promoted_lagging |=
-        promoted && !s->stateless && (r->skipped_writes || !has_current_primary(w, s->service));
     sim_promotion_set(w, role, promoted ? REPLICA_PROMOTED : REPLICA_UNPROMOTED);
     if (promoted) {
         redirect_replicas(w, service_at(w, s->service));

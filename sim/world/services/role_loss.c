@@ -42,6 +42,7 @@ void sim_roles_of_node_down(struct sim_world *w, uint32_t node)
         sim_transition_release(w, node);
     }
     break_off_all(w, node);
+    sim_replication_disturb(w);
 }
 
 /* Does the role end with its node's membership? A blocked one stays while the node runs. */

@@ -32,11 +32,17 @@ expect_wording "$tmp/out" '^Now .* db on n1'
 expect_match "$tmp"/caucus_services-paper.prom '^caucus_service_copy_banned{.*service="db",node="n1"} 1'
 cp "$tmp/banned" "$paper/cib"
 
-echo "recover lifts it only once the copy is in sync"
+echo "its node lifts it once the copy is in sync, and leaves no process"
 ends 0 recover root@n1 --force
 cib_has caucus-ban-
-ends 0 status root@n1
 rm "$tmp/lag"
+eventually has_no_ban
+eventually has_no_lifter
+
+echo "after a restart of that node, the advice does that"
+cp "$tmp/banned" "$paper/cib"
+ends 0 lock release root@n1 --force
+ends 0 status root@n1
 want "the advice must work" follow LIFT_BAN "$tmp/out" 0
 cib_lacks caucus-ban-
 
@@ -94,29 +100,11 @@ report_is '.ErrorRecordData.FullyQualifiedErrorId == "BanRefused"'
 has_logged 'Pacemaker refused .* n2'
 is_placed standby@n2
 
-echo "the agent's choice among three copies is not blocked"
-cluster 3 "$(clone db pgsqlms promotable=true)"
-add_replication
-keep_score n3 10
-return_lagging
-keep_score n3 1 # PAF sets that when it fails the promotion in favor of n1, for which this rule stands
-add_constraint "<rsc_location id='veto' rsc='db-clone'><rule id='veto-rule' role='Promoted' score='-INFINITY'>
-    <expression id='veto-score' attribute='master-db' operation='eq' value='1'/></rule></rsc_location>"
-dies n2
-await runs 'db*n1'
-kill_coordinator
-expect_no_match "$tmp"/runs/*/trace.txt LaggingPromoted
-
-echo "a copy in a bundle is kept stopped while it could be promoted"
+echo "a primary in a bundle is refused, since Pacemaker would ignore its bans"
 bundle_pair
-install_on_replica
-crm_resource --quiet --ban --resource address --node n2
-converge
-touch "$tmp/go"
-await recorded n1 NoPrimary
-dies n2
-kill_coordinator
-want "nothing may run on n1: $(placement)" [ "$(placement | grep -c 'podman-[01]@n1')" = 0 ]
+ends 1 run root@n1 --force
+expect_match "$tmp/err" 'refused: db-bundle: .* bundle.* --may-lose-writes db-bundle'
+cib_lacks caucus-by
 
 echo "a mysql copy stays banned after a switchover, whatever its position says"
 cluster 3 "$(clone db mysql promotable=true)"
@@ -175,8 +163,7 @@ for leftover in add_hold add_old_ban; do
     keep_score n1 3600
     is_placed 'db*n2' db@n1
     rm "$tmp/lag"
-    ends 0 recover root@n1 --force
-    cib_lacks caucus-ban-
+    eventually has_no_ban
 done
 
 echo "a hold of 0.7.0 whose replica is the primary shows a loss, whoever holds the lock"
@@ -186,7 +173,7 @@ dies n2
 ends 0 lock take root@n1
 ends 0 status root@n1
 expect_wording "$tmp/out" '^Now .* db on n1'
-expect_match "$tmp/out" "^Next .*save the former primary's data"
+expect_match "$tmp/out" "^Next .*copy its data directory"
 ends 0 lock release root@n1
 start
 run_exits 1

@@ -94,6 +94,21 @@ converge
 is_placed web@n1
 never ' db\*n1'
 
+echo "a failover that nobody has seen is reported by status and by recover"
+cluster 3 "$(clone db Stateful promotable=true)"
+add_replication
+keep_score n3 60
+install_on_replica
+kill_coordinator
+dies n2
+touch "$tmp/go"
+is_placed 'db*n3'
+ends 0 status root@n1
+expect_match "$tmp/out" '^Cause .*writes may be lost'
+expect_match "$tmp/out" '^Next .*former primary on n2 '
+ends 1 recover root@n1 --force
+expect_match "$tmp/out" '^Cause .*writes may be lost'
+
 echo "a crash during the catch-up loses no write"
 pair Stateful
 # This probe is wrong about a stopped replica, so every answer from before the start is "in sync".
@@ -140,7 +155,7 @@ coordinator_dies_after_a_loss() {
 
 echo "recover reports a loss that the dead coordinator had found"
 coordinator_dies_after_a_loss
-ends 0 recover root@n1 --force
+ends 1 recover root@n1 --force
 expect_match "$tmp/out" '^Cause .* writes may be lost'
 
 for verb in take release; do

@@ -118,6 +118,43 @@ catch_up() {
     finish_after_crash
 }
 
+# The coordinator is killed while node2 catches up. That node lifts its own ban, and takes over after a crash.
+lifted() {
+    run_start a
+    until_true 180 "node2 is not drained" is_drained node2
+    sql 'set synchronous_commit = local; alter role replicator connection limit 0 nologin'
+    until_true 300 "node2 does not start as a replica" is_replica node2
+    kill -KILL "$pid"
+    sleep 5
+    is_banned node2 || fail "the outdated copy has lost its ban"
+    sql 'set synchronous_commit = local; alter role replicator connection limit -1 login'
+    until_true 90 "node2 keeps its ban or its process" has_lifted node2
+    "$caucus" testbed fault node1 crash
+    until_true 180 "node2 is not promoted" is_primary node2
+    "$caucus" status testbed >"$work/status" 2>&1 || true
+    grep -q 'writes may be lost' "$work/status" || fail "status does not report the change of primary"
+    "$caucus" testbed heal node1
+    run_again a --resume "$work/a/run"
+    check_exit a 1
+    check_json "$(report_of a)" '.ClusterResult.Items[0].Id == "LostWrites"'
+}
+has_lifted() { ! is_banned "$1" && ! on "$1" pgrep caucus-node; }
+
+# A job writes without a pause while the primary is drained.
+burst() {
+    local job
+    sql 'create table ballast (data text); alter table ballast alter data set storage external'
+    run_start a --nodes node1
+    while alive "$pid" && patroni_is node1 active; do
+        sql "truncate ballast; insert into ballast select repeat('b', 1000000) from generate_series(1, 8)" >/dev/null 2>&1 || true
+    done &
+    job=$!
+    check_exit a 0
+    wait "$job"
+    expect_no_loss
+    say "the client's longest pause: $(longest_pause) s"
+}
+
 # With three copies, the one that is in sync takes over. In a synchronous mode, that loses no write either.
 # In strict mode, its commits wait for a second copy.
 crash() {

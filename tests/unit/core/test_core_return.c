@@ -55,19 +55,15 @@ static void short_recovery_writes_nothing(void)
 }
 
 /* SPEC 9.4 */
-static void old_score_is_not_trusted(void)
+static void a_turn_waits_for_no_fresh_score(void)
 {
     run_to_return(1);
     p.facts[0].service_monitored = DB;
     p.facts[0].monitor_ms = MINUTE;
-    p.facts[0].service_short = DB; /* the interval counts from its start */
+    p.facts[0].service_short = DB;
     run_for(5 * MINUTE);
-    p.facts[0].service_short = 0;
-    run_for(MINUTE - 1000);
-    p.facts[0].replica_short = DB; /* no view tells of it, unless one is asked for */
-    puppet_run(&p, p.now + 5 * MINUTE);
     CU_ASSERT(logged(""));
-    p.facts[0].replica_short = 0;
+    p.facts[0].service_short = 0;
     run_for(10000);
     CU_ASSERT(logged("failback0 0:Succeeded "));
     CU_ASSERT(ends_as(CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, 0));
@@ -185,7 +181,7 @@ int main(void)
     static const struct unit_test tests[] = {
         {"the turn lasts until recovery", turn_lasts_until_recovery},
         {"a short recovery writes nothing", short_recovery_writes_nothing},
-        {"an old score is not trusted", old_score_is_not_trusted},
+        {"a turn waits for no fresh score", a_turn_waits_for_no_fresh_score},
         {"the last node is judged too", last_node_is_judged_too},
         {"after a stop, another node's replica means no blame and no failback",
          stop_leaves_node_unchecked_for_other_replica},

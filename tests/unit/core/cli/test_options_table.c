@@ -81,6 +81,7 @@ static const char *const ours[] = {
     "min_instances",
     "may_stop",
     "elects_late",
+    "may_lose_writes",
     "recover_limit",
     "stop_cluster_stack",
     "drain_limit",

@@ -1,4 +1,4 @@
-/* Which copies are outdated, and which bans they need [SPEC 9.24, 9.25]. */
+/* Which copies are outdated, and which bans they need [SPEC 9.24]. */
 #include "core/services/agents.h"
 #include "core/services/copies.h"
 #include "tests/lib/unit.h"
@@ -119,7 +119,7 @@ static void a_drain_bans_a_lagging_replica_that_could_win(void)
     set_up(AGENT("redis"));
     CU_ASSERT_EQUAL(see_three(LAGS_WITH(2), LEADS, FOLLOWS_WITH(1)), CAU_BAN_NONE);
     CU_ASSERT_TRUE(is_banned_by(1, LAGS_WITH(2), FOLLOWS_WITH(1)));
-    CU_ASSERT_FALSE(is_banned_by(1, LAGS_WITH(1), FOLLOWS_WITH(1)));
+    CU_ASSERT_TRUE(is_banned_by(1, LAGS_WITH(1), FOLLOWS_WITH(1))); /* the other may fail */
     CU_ASSERT_TRUE(is_banned_by(2, LAGS_WITH(1), FOLLOWS_WITH(2)));
     CU_ASSERT_FALSE(is_banned_by(2, LAGS_WITH(0), FOLLOWS_WITH(1)));
     CU_ASSERT_FALSE(is_banned_by(2, LAGS_WITH(1), FOLLOWS_WITH(0)));
@@ -164,6 +164,7 @@ static void a_lasting_lag_beside_a_ban_is_banned(void)
     now = facts.ban_review_at;
     CU_ASSERT_EQUAL(see_three(LAGS_WITH(1), LEADS, banned), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see_three(LAGS_WITH(1), UNFENCED, banned), CAU_BAN_PROMOTION);
+    written = CAU_BAN_NONE; /* by its node */
     CU_ASSERT_EQUAL(see_three(FOLLOWS_WITH(1), LEADS, banned), CAU_BAN_NONE);
     CU_ASSERT_EQUAL(see_for(longer, silent, LEADS, banned), CAU_BAN_PROMOTION);
     set_up(AGENT("drbd"));
@@ -198,46 +199,61 @@ static void a_copy_that_has_missed_nothing_needs_no_fresh_score(void)
     CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_NONE);
 }
 
-static void only_evidence_lifts_a_ban(void)
+static void only_its_node_lifts_a_ban(void)
 {
     drain_replica(AGENT("redis"));
-    CU_ASSERT_EQUAL(see(OUT(.instance = REPLICA, .in_sync = CAU_FACT_GOOD), LEADS),
-                    CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see(LAGS, LEADS), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_CATCH_UP);
     now += 100 * MONITOR_MS;
-    CU_ASSERT_EQUAL(see(LAGS, LEADS), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(see(FOLLOWS, UNFENCED), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_PROMOTION);
+    CU_ASSERT_FALSE(records[0].ban_is_due);
     CU_ASSERT_EQUAL(see(FOLLOWS, DOWN), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_PRIMARY);
     start_coordinator();
-    CU_ASSERT_EQUAL(see(LAGS, LEADS), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_NONE);
-    CU_ASSERT_TRUE(records[0].ban_is_due);
-    written = CAU_BAN_PROMOTION; /* the primary fails before the ban is gone */
+    CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_PROMOTION);
+    written = CAU_BAN_NONE; /* the primary fails before the coordinator has a measurement */
     CU_ASSERT_EQUAL(see(LAGS, UNFENCED), CAU_BAN_NONE);
 }
 
-static void a_score_counts_after_a_monitor_interval(void)
+static cau_msec delay_of(const char *agent, struct cau_copy copy)
+{
+    set_up(AGENT(agent));
+    copy.ban = CAU_BAN_PROMOTION;
+    return cau_copy_sync_delay(&service, &copy);
+}
+
+static void a_node_lifts_a_ban_by_evidence(void)
 {
     const struct cau_copy unmeasured = UP(.instance = REPLICA);
-    drain_replica(AGENT("SAPHana"));
-    CU_ASSERT_EQUAL(see(unmeasured, LEADS), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_EVIDENCE);
-    now += MONITOR_MS;
-    CU_ASSERT_EQUAL(see(unmeasured, LEADS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(delay_of("redis", FOLLOWS), 0);
+    CU_ASSERT_EQUAL(delay_of("redis", LAGS), CAU_NEVER);
+    CU_ASSERT_EQUAL(delay_of("redis", STOPPED), CAU_NEVER);
+    CU_ASSERT_EQUAL(delay_of("redis", OUT(.instance = REPLICA, .in_sync = CAU_FACT_GOOD)),
+                    CAU_NEVER);
+    CU_ASSERT_EQUAL(delay_of("SAPHana", unmeasured), MONITOR_MS);
+    CU_ASSERT_EQUAL(delay_of("db2", unmeasured), 0); /* it has no score from before its stop */
+    CU_ASSERT_EQUAL(delay_of("mysql", FOLLOWS), MONITOR_MS); /* its first score is too high */
+    CU_ASSERT_EQUAL(delay_of("drbd", UP(.instance = REPLICA, .in_sync = CAU_FACT_BAD)), CAU_NEVER);
+}
 
-    drain_replica(AGENT("mysql")); /* its first score would displace the primary */
-    CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_PROMOTION);
-    now += MONITOR_MS;
-    CU_ASSERT_EQUAL(see(FOLLOWS, LEADS), CAU_BAN_NONE);
+static bool hands_over_to(const char *agent, struct cau_copy successor, struct cau_copy third)
+{
+    set_up(AGENT(agent));
+    const struct cau_copies copies = describe(LEADS, successor, third);
+    return cau_drain_hands_over_to(&copies, 0, 1);
+}
 
-    drain_replica(AGENT("drbd"));
-    CU_ASSERT_EQUAL(see(unmeasured, DOWN), CAU_BAN_PROMOTION); /* it keeps its vote */
-    see(unmeasured, LEADS);
-    now += MONITOR_MS;
-    CU_ASSERT_EQUAL(see(UP(.instance = REPLICA, .in_sync = CAU_FACT_BAD), LEADS),
-                    CAU_BAN_PROMOTION);
+/* SPEC 9.27 */
+static void each_possible_successor_gets_the_last_writes(void)
+{
+    CU_ASSERT_TRUE(hands_over_to("redis", FOLLOWS, FOLLOWS));
+    CU_ASSERT_TRUE(hands_over_to("mariadb", FOLLOWS, STOPPED));
+    CU_ASSERT_TRUE(hands_over_to("redis", LAGS_WITH(1), STOPPED));          /* in a forced drain */
+    CU_ASSERT_FALSE(hands_over_to("redis", LAGS_WITH(1), FOLLOWS_WITH(1))); /* it gets a ban */
+    CU_ASSERT_FALSE(
+        hands_over_to("redis", UP(.instance = REPLICA, .is_replica_only = true), FOLLOWS));
+    CU_ASSERT_FALSE(hands_over_to("redis", DRAINED, FOLLOWS));
+    CU_ASSERT_FALSE(hands_over_to("pgsqlms", FOLLOWS, FOLLOWS)); /* its shutdown does that */
 }
 
 static void a_former_primary_is_banned_for_its_successor(void)
@@ -319,18 +335,14 @@ static void a_copy_that_stops_by_itself_is_banned(void)
 
 static void some_copies_must_stay_stopped(void)
 {
-    const struct cau_copy stranding = UP(.instance = PRIMARY, .strands_follower = true);
     drain_replica(AGENT("redis"));
-    CU_ASSERT_EQUAL(see(DRAINED, stranding), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_PROMOTION);
 
-    drain_replica(AGENT("redis", .in_bundle = true));
-    CU_ASSERT_EQUAL(see(DRAINED, stranding), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(see(DRAINED, LEADS), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(see(LAGS, UNFENCED), CAU_BAN_INSTANCE);
+    drain_replica(AGENT("redis", .in_bundle = true)); /* a ban would have no effect */
+    CU_ASSERT_EQUAL(see(DRAINED, LEADS), CAU_BAN_NONE);
 
     drain_replica(AGENT("mysql"));
-    CU_ASSERT_EQUAL(see(DRAINED, stranding), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(DRAINED, LEADS), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
 
     drain_replica(AGENT("mariadb"));
@@ -359,79 +371,23 @@ static void a_mysql_copy_needs_a_rebuild_after_a_promotion(void)
     now += 100 * MONITOR_MS;
     CU_ASSERT_EQUAL(see(redirected, LEADS), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(records[0].wait, CAU_BAN_WAIT_REBUILD);
-    drain_replica(AGENT("mariadb"));
-    CU_ASSERT_EQUAL(see(redirected, LEADS), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(delay_of("mysql", redirected), CAU_NEVER);
+    CU_ASSERT_EQUAL(delay_of("mariadb", redirected), 0);
 }
 
-static uint8_t ban_after_election(const char *agent, uint32_t own_rank, struct cau_copy other)
+static void no_election_lifts_a_ban(void)
 {
-    drain_replica(AGENT(agent));
-    see_three(LAGS, LEADS, other);
-    other.rank = other.instance != 0 ? 5 : 0;
-    see_three(UP(.instance = REPLICA, .rank = own_rank), UNFENCED, other);
-    return see_three(UP(.instance = REPLICA, .rank = own_rank), DOWN, other);
-}
-
-static void an_elected_copy_loses_its_ban(void)
-{
-    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, FOLLOWS), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(ban_after_election("mariadb", 6, FOLLOWS), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(ban_after_election("mariadb", 5, FOLLOWS), CAU_BAN_PROMOTION);
-    /* PAF's scores say nothing about its election. The copy is banned again if it loses. */
-    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 5, FOLLOWS), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see_three(LAGS, DOWN, LEADS), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(see_three(LAGS, FOLLOWS, LEADS), CAU_BAN_PROMOTION);
     drain_replica(AGENT("pgsqlms"));
     see_three(LAGS, LEADS, FOLLOWS);
-    CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS), CAU_BAN_PROMOTION); /* it has no score */
-    CU_ASSERT_EQUAL(see_three(LAGS, UNFENCED, FOLLOWS_WITH(5)), CAU_BAN_NONE);
-    const struct cau_copy refused = UP(.rank = cau_replica_rank(1));
-    const struct cau_copy failed = UP(.rank = cau_replica_rank(990));
-    const struct cau_copy first = LAGS_WITH(cau_replica_rank(1000)); /* PAF's most lagging one */
-    CU_ASSERT_EQUAL(see_three(first, DOWN, refused), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see_three(first, DOWN, COPY(.rank = refused.rank)), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 5, FOLLOWS), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see_three(first, DOWN, failed), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(ban_after_election("redis", 6, FOLLOWS), CAU_BAN_PROMOTION);
-    const struct cau_copy leaving = UP(.instance = REPLICA, .is_excluded = true);
-    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, leaving), CAU_BAN_PROMOTION);
-    const struct cau_copy delayed = UP(.instance = LAGGING, .is_replica_only = true);
-    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, delayed), CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(ban_after_election("pgsqlms", 6, DOWN), CAU_BAN_PROMOTION);
-    /* It has beaten nobody, although the lost primary has returned without a score. */
-    CU_ASSERT_EQUAL(see(UP(.instance = REPLICA, .rank = 6), UP(.instance = REPLICA)),
-                    CAU_BAN_PROMOTION);
-    CU_ASSERT_EQUAL(see(UP(.instance = REPLICA, .rank = 6), UP(.instance = REPLICA)),
-                    CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see_three(LAGS_WITH(6), DOWN, FOLLOWS_WITH(5)), CAU_BAN_PROMOTION);
 }
 
-static void a_promotion_is_noted(void)
+static void a_promoted_copy_needs_no_ban(void)
 {
     drain_replica(AGENT("redis"));
     written = CAU_BAN_WAIVED;
     CU_ASSERT_EQUAL(see(STOPPED, DOWN), CAU_BAN_WAIVED);
     CU_ASSERT_EQUAL(see(LEADS, DOWN), CAU_BAN_NONE);
-    CU_ASSERT_TRUE(records[0].promoted_outdated);
-
-    start_coordinator(); /* a person who has waived it after the run knows of the loss */
-    written = CAU_BAN_WAIVED;
-    see(LEADS, DOWN);
-    CU_ASSERT_FALSE(records[0].promoted_outdated);
-
-    start_coordinator();
-    written = CAU_BAN_PROMOTION;
-    see(LEADS, DOWN);
-    CU_ASSERT_TRUE(records[0].promoted_outdated);
-
-    start_coordinator(); /* it was promoted as its drain began */
-    written = CAU_BAN_PROMOTION;
-    CU_ASSERT_EQUAL(see(OUT(.instance = PRIMARY), DOWN), CAU_BAN_NONE);
-    CU_ASSERT_FALSE(records[0].promoted_outdated);
-
-    drain_replica(AGENT("redis"));
-    const struct cau_copies copies = describe(LEADS, DOWN, DOWN);
-    cau_copies_check_promotion(records, &copies);
-    CU_ASSERT_TRUE(records[0].promoted_outdated);
 }
 
 static void a_ban_is_written_before_another_is_lifted(void)
@@ -453,15 +409,16 @@ static const struct unit_test tests[] = {
     {"a copy that starts late", a_copy_that_was_stopped_before_the_run_cannot_take_over},
     {"no score for a copy that missed nothing",
      a_copy_that_has_missed_nothing_needs_no_fresh_score},
-    {"only evidence lifts a ban", only_evidence_lifts_a_ban},
-    {"a score counts after a monitor interval", a_score_counts_after_a_monitor_interval},
+    {"only its node lifts a ban", only_its_node_lifts_a_ban},
+    {"a node lifts a ban by evidence", a_node_lifts_a_ban_by_evidence},
+    {"each possible successor gets the last writes", each_possible_successor_gets_the_last_writes},
     {"a former primary is banned for its successor", a_former_primary_is_banned_for_its_successor},
     {"a copy that was held back is banned", a_copy_that_was_held_back_is_banned_once_it_may_start},
     {"a copy that stops by itself is banned", a_copy_that_stops_by_itself_is_banned},
     {"some copies must stay stopped", some_copies_must_stay_stopped},
     {"a mysql copy needs a rebuild", a_mysql_copy_needs_a_rebuild_after_a_promotion},
-    {"an elected copy loses its ban", an_elected_copy_loses_its_ban},
-    {"a promotion is noted", a_promotion_is_noted},
+    {"no election lifts a ban", no_election_lifts_a_ban},
+    {"a promoted copy needs no ban", a_promoted_copy_needs_no_ban},
     {"a ban is written before another is lifted", a_ban_is_written_before_another_is_lifted},
 };
 

@@ -200,7 +200,8 @@ static enum cau_reason judge_drain(const char *agent, const char *const reports[
 
 static void test_synchronous_successor(void)
 {
-    const char *const reports[] = {LINE("=", "") LINE("n2", ""), LINE("=", "n1")};
+    const char *const reports[] = {LINE("=", "") LINE("*", "is not connected") LINE("n2", ""),
+                                   LINE("=", "n1")};
     CU_ASSERT_EQUAL(judge_drain("pgsqlms", reports, 0), CAU_WHY_TOO_FEW_INSTANCES);
 }
 

@@ -57,8 +57,8 @@ static void test_replication(void)
     CU_ASSERT(facts("").replica_short == cau_service_id("db") && facts("").service_short == 0);
     set_report(NULL); /* the primary's node does not answer */
     CU_ASSERT(verdict_is(DB(PRIMARY("n2") REPLICA("n3")), CAU_WHY_REPLICA_BEHIND, "db"));
-    set_report(""); /* nothing to ask there: the scores count */
-    CU_ASSERT(verdict_is(DB(REPLICA("n2") PRIMARY("n3")), CAU_WHY_NONE, NULL));
+    set_report(""); /* nothing can be measured there */
+    CU_ASSERT(verdict_is(DB(REPLICA("n2") PRIMARY("n3")), CAU_WHY_UNPROTECTED, "db"));
     CU_ASSERT_EQUAL(facts("").replica_short, 0);
 }
 

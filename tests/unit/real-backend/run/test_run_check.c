@@ -154,9 +154,10 @@ static void test_replicas(void)
         {.resources = PROMOTABLE("mariadb", ""), /* it elects late */
          .before = SCORE("a", "100"),
          .found = ""},
-        {.resources = PROMOTABLE("Stateful", ""),
+        {.resources = PROMOTABLE("Stateful", ""), .before = IN_SYNC, .found = ""},
+        {.resources = PROMOTABLE("ledger", ""),
          .before = IN_SYNC,
-         .found = "score-only: the replicas of db are not measured * acknowledged writes\n"},
+         .found = "unprotected: db: nothing measures its replicas* --may-lose-writes db\n"},
         {.resources =
              PROMOTABLE("SAPHana", PAIR("instance_attributes", "p", "AUTOMATED_REGISTER", "true")),
          .before = IN_SYNC,

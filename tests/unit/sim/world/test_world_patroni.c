@@ -195,9 +195,10 @@ static void test_hung_stop_blocks_nothing(void)
 static void test_switchover(void)
 {
     begin((struct setup){.policy = "'nodes':['db1'],'failback_mode':'Immediate'"});
-    CU_ASSERT_EQUAL(replica_at(5.25, 1)->ban, CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(replica_at(5.25, 1)->ban, CAU_BAN_NONE); /* it has no successor yet */
     CU_ASSERT_EQUAL(primary_at(7.2), NOBODY);
     CU_ASSERT_EQUAL(primary_at(7.3), 2);
+    CU_ASSERT_EQUAL(replica_at(10, 1)->ban, CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(nodes(world_at(7.3))[0].away, 0);
     CU_ASSERT_EQUAL(primary_at(3600), 2);
 }

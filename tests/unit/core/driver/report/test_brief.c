@@ -152,7 +152,8 @@ static void test_advice(void)
         {FAILED NODE("RoleFixed", "fixed; let the cluster manage it, or exclude the node",
                      "") "],'Notes':[{'Id':'SingleNode'}]",
          "manage the service", "exclude"},
-        {FAILED CRASHED ",'Notes':[{'Id':'LaggingPromoted'}]", "lost writes", ""},
+        {FAILED CRASHED ",'Notes':[{'Id':'LaggingPromoted'}]",
+         "copy the data of the former primary", ""},
         {FAILED "'ServicesDown':['db']," NODE("QuorumWouldBeLost", "votes",
                                               "") ",{'Node':'n2','Conditions':['ShutDown']}]",
          "cluster: start n2 again; restore or add votes for quorum; get the", ""},
@@ -169,7 +170,8 @@ static void test_stored_steps(void)
 {
     check(format_long(FAILED CRASHED ",'Notes':[{'Id':'LaggingPromoted'}],'MarkSteps':[" STEP(
               "AfterRepair") "," STEP("RollBack") "]"),
-          "lost writes\nNext      find out why|stored RollBack\nNext      stored AfterRepair\n",
+          "with the new primary's\nNext      find out why|stored RollBack\nNext      stored "
+          "AfterRepair\n",
           "what remains");
     check(format_long(FAILED CRASHED ",'MarkAdvice':['first this','then that']"),
           "Next      first this\nNext      then that\n", "what remains");

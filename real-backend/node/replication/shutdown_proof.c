@@ -1,0 +1,100 @@
+/* See shutdown_proof.h. */
+#include "real-backend/node/replication/shutdown_proof.h"
+
+#include "real-backend/node/replication/client.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define RECORD_MAX  256 /* more than the checkpoint and a page header */
+#define SEGMENT_MIN DB_MB
+
+/* Returns the path of pg_waldump, which is beside the server's program; malloc'd, or NULL. */
+static char *find_waldump(const char *data, bool is_old)
+{
+    CAU_OWNED char *pid = node_read("%s/postmaster.pid", data);
+    CAU_OWNED char *link = node_path("/proc/%ld/exe", strtol(wire_text(pid), NULL, 10));
+    char program[PATH_MAX] = "";
+    const char *slash =
+        readlink(link, program, sizeof program - 1) > 0 ? strrchr(program, '/') : NULL;
+    return slash != NULL ? xasprintf("%.*s/%s", (int)(slash - program), program,
+                                     is_old ? "pg_xlogdump" : "pg_waldump")
+                         : NULL;
+}
+
+static time_t modified_at(const char *directory, const char *name)
+{
+    CAU_OWNED char *path = node_path("%s/%s", directory, name);
+    struct stat about;
+    return stat(path, &about) == 0 ? about.st_mtime : 0;
+}
+
+/* Returns the name of the history that the running server has written at its promotion, malloc'd.
+ * NULL: it was started as a primary. */
+static char *find_history(const char *data, const char *wal)
+{
+    CAU_OWNED char *path = node_path("%s", wal);
+    STRV names = {0};
+    node_list_dir(path, &names);
+    for (uint32_t i = names.count; i-- > 0;) {
+        if (ends_with(names.list[i], ".history")) {
+            bool is_own = modified_at(wal, names.list[i]) >= modified_at(data, "postmaster.opts");
+            return is_own ? xstrdup(names.list[i]) : NULL;
+        }
+    }
+    return NULL;
+}
+
+/* Returns where the last timeline of a history ends. Its lines are "TIMELINE\tHIGH/LOW\tREASON". */
+static uint64_t parse_switch_point(const char *history)
+{
+    uint64_t point = 0;
+    const char *line;
+    for (size_t size; next_line(&history, &line, &size);) {
+        const char *tab = memchr(line, '\t', size);
+        point = tab != NULL ? postgres_parse_position(tab + 1) : point;
+    }
+    return point;
+}
+
+static void add_position(struct strv *argv, const char *option, uint64_t position)
+{
+    strv_addf(argv, "--%s=%" PRIX64 "/%" PRIX64, option, position >> 32, position & UINT32_MAX);
+}
+
+/* The new timeline's first segment begins with a copy of the former one's last records. */
+static bool ends_with_shutdown(const struct postgres_server *server, const char *waldump,
+                               const char *wal, const char *history)
+{
+    CAU_OWNED char *text = node_read("%s/%s", wal, history), *path = node_path("%s", wal);
+    uint64_t end = parse_switch_point(wire_text(text));
+    STRV argv = {0};
+    postgres_begin_command(&argv, server);
+    strv_add(&argv, waldump);
+    strv_addf(&argv, "--path=%s", path);
+    strv_addf(&argv, "--timeline=%lu", strtoul(history, NULL, 16));
+    add_position(&argv, "start",
+                 end - (end % SEGMENT_MIN < RECORD_MAX ? end % SEGMENT_MIN : RECORD_MAX));
+    add_position(&argv, "end", end);
+    CAU_OWNED char *output = node_tool_output(
+        (struct node_tool){.argv = (const char *const *)argv.list, .limit_ms = DB_QUERY_MS});
+    CAU_OWNED char *last = db_field(wire_text(output), "rmgr");
+    return starts_with(last, "XLOG ") && strstr(last, "desc: CHECKPOINT_SHUTDOWN") != NULL;
+}
+
+void shutdown_proof_report(struct cau_text *report, const struct postgres_server *server)
+{
+    const char *service = server->service, *data = server->data;
+    bool is_old = node_has("%s/pg_xlog", data);
+    CAU_OWNED char *wal = xasprintf("%s/%s", data, is_old ? "pg_xlog" : "pg_wal");
+    CAU_OWNED char *waldump = find_waldump(data, is_old), *history = find_history(data, wal);
+    if (waldump != NULL && access(waldump, X_OK) != 0) {
+        CAU_OWNED char *gap = xasprintf("%s, which proves a switchover, is missing", waldump);
+        db_append_line(report, service, PROBE_GAP, gap);
+    } else if (waldump != NULL && history != NULL &&
+               ends_with_shutdown(server, waldump, wal, history)) {
+        db_append_line(report, service, PROBE_FOLLOWS, PROBE_SHUTDOWN);
+    }
+}
