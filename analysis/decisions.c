@@ -123,7 +123,7 @@ static bool is_rejoining(const struct decisions_of_node *node, const char *line)
 }
 
 /* Outside a drain, a ban is written when a view calls for it, before or after the node's next step.
- * A missing ban still shows, because its lifting and the run's result are compared. */
+ */
 static bool is_new_ban(const char *line)
 {
     return starts_with(line, "-> Ban ") && ends_with(line, " ban=Promotion");

@@ -6,10 +6,6 @@
 #include <assert.h>
 #include <string.h>
 
-/* Views fail for a moment whenever the membership changes. A promotion, the loss of that node and
- * its fencing take longer together. */
-#define BRIEF_GAP_MS 5000
-
 /* Replicas also seem to lag behind a primary that has failed. Beyond the monitor's interval, its
  * timeout or that of Corosync may have to pass before the cluster notices that. */
 #define UNNOTICED_FAILURE_MS 60000
@@ -122,7 +118,9 @@ bool cau_drain_hands_over_to(const struct cau_copies *copies, uint32_t drained, 
     return cau_service_needs_handover(copies->service) &&
            is_online_primary(&copies->list[drained]) && copy->in_service && is_running(copy) &&
            !cau_copy_is_primary(copy) && !copy->is_excluded && !copy->is_replica_only &&
-           !cau_ban_is_in_force(copy->ban) && !cau_drain_bans_copy(copies, drained, index, false);
+           !cau_ban_is_in_force(copy->ban) &&
+           (is_candidate_replica(copies, copy) || !is_behind(copy)) &&
+           !cau_drain_bans_copy(copies, drained, index, false);
 }
 
 /* Returns whether a node that is gone may have had the last primary. That is open only for a
@@ -238,7 +236,7 @@ static enum cau_copy_state state_of_replica(const struct survey *survey,
 /* Returns whether a primary may have come and gone since the last view with quorum. */
 static bool was_blind(const struct survey *survey, const struct cau_copy_record *record)
 {
-    return record->blind_since != 0 && survey->now - record->blind_since > BRIEF_GAP_MS;
+    return record->blind_since != 0 && survey->now - record->blind_since > CAU_BRIEF_GAP_MS;
 }
 
 /* Returns whether the end of its standby would start a held copy that a primary has left behind. */

@@ -20,6 +20,10 @@
 
 #include "core/services/services.h"
 
+/* Views fail for a moment whenever the membership changes. A promotion, the loss of that node and
+ * its fencing take longer together. */
+#define CAU_BRIEF_GAP_MS 5000
+
 /* A copy is held back if it was stopped when its node's standby began, and could start when that
  * ends. The drain's note records this, because a standby hides why a copy does not run. */
 enum cau_hold {
@@ -50,7 +54,7 @@ struct cau_copy {
     bool is_planned;        /* the scheduler places an instance on its node */
     bool will_be_demoted;   /* it is promoted, but the scheduler is about to end that */
     bool is_synchronous;    /* the primary acknowledges no write that this very copy lacks */
-    bool follows_shutdown;  /* it was promoted with the last record of a clean shutdown */
+    bool follows_shutdown;  /* that position was the record of a clean shutdown */
     bool failed_as_primary; /* its monitor has failed, and it is not demoted yet; `instance` is 0 */
     bool primary_changed;   /* some copy has been promoted since its ban was written */
     bool ban_is_legacy;     /* an earlier release wrote it, in another form */

@@ -67,10 +67,11 @@ static bool is_proven(const struct cau_succession *succession, const struct cau_
         return succession->is_watched || copy->term == 0 || copy->term == recorded->term ||
                has_only_banned_rivals(copies, number);
     }
-    /* A shutdown's record does not show whose it is, so that needs a witness or the drain. */
-    bool is_next = succession->is_watched || copies->list[recorded->copy - 1].drained;
-    return (copy->follows != 0 && copy->follows == recorded->term) ||
-           (copy->follows_shutdown && is_next) || (succession->synchronous & bit_of(number)) != 0;
+    /* A primary that has crashed since its shutdown may have run again in the same term. */
+    const struct cau_copy *former = &copies->list[recorded->copy - 1];
+    bool is_final = !copy->follows_shutdown || former->drained || former->online;
+    return (copy->follows != 0 && copy->follows == recorded->term && is_final) ||
+           (succession->synchronous & bit_of(number)) != 0;
 }
 
 static void record_primary(struct cau_succession *succession, const struct cau_copies *copies,
@@ -79,7 +80,8 @@ static void record_primary(struct cau_succession *succession, const struct cau_c
     const struct cau_copy *primary = &copies->list[number - 1];
     bool is_same = number == succession->primary.copy;
     if (!is_same) {
-        *succession = (struct cau_succession){.primary.copy = number};
+        *succession =
+            (struct cau_succession){.blind_since = succession->blind_since, .primary.copy = number};
     }
     succession->primary.term = primary->term != 0 ? primary->term : succession->primary.term;
     succession->is_watched = succession->primary.is_recorded = true;
@@ -130,10 +132,15 @@ void cau_succession_update(struct cau_succession *succession, const struct cau_c
     succession->proof_due_at = succession->is_unproven ? 0 : succession->proof_due_at;
 }
 
-void cau_succession_lose_sight(struct cau_succession *succession)
+void cau_succession_set_sight(struct cau_succession *succession, bool has_quorum, cau_msec now)
 {
-    succession->is_watched = false;
-    succession->synchronous = 0;
+    if (succession->blind_since != 0 && now - succession->blind_since > CAU_BRIEF_GAP_MS) {
+        succession->is_watched = false;
+        succession->synchronous = 0;
+    }
+    succession->blind_since = has_quorum                     ? 0
+                              : succession->blind_since != 0 ? succession->blind_since
+                                                             : now;
 }
 
 uint32_t cau_succession_subject(const struct cau_succession *succession)

@@ -21,6 +21,7 @@ struct cau_primary {
 /* It starts as all zero, except for `primary`. Records are compared as bytes. */
 struct cau_succession {
     cau_msec proof_due_at; /* 0 unless the proof for `successor` is awaited */
+    cau_msec blind_since;  /* no view has had quorum since then; or 0 */
     uint64_t synchronous;  /* bit N - 1: copy N was synchronous to `primary`; at most 64 copies */
     struct cau_primary primary;
     uint32_t successor; /* the new primary that has no proof so far, or 0 */
@@ -33,8 +34,9 @@ struct cau_succession {
 void cau_succession_update(struct cau_succession *succession, const struct cau_copies *copies,
                            cau_msec now);
 
-/* Call this while no view has quorum, since a primary may come and go meanwhile. */
-void cau_succession_lose_sight(struct cau_succession *succession);
+/* Call this before each update, and while there is no view. A primary may come and go while no view
+ * has quorum. */
+void cau_succession_set_sight(struct cau_succession *succession, bool has_quorum, cau_msec now);
 
 /* Returns the number of the copy whose node gets the facts below, or 0 if there are none. That is
  * the former primary if there was one. */

@@ -356,6 +356,10 @@ static int32_t score_as_replica(const struct service *service, const struct serv
 /* Without nodes to ask, a measurement is assumed to work wherever it could. */
 static enum cau_evidence evidence_of(const struct writer *writer, const struct service *service)
 {
+    const struct cau_service *row = &writer->guard->rows[service - writer->snapshot->services.list];
+    if (row->unmeasured && !row->score_proves_sync) {
+        return CAU_EVIDENCE_NONE;
+    }
     if (writer->guard->rules->replication != NULL) {
         return guard_evidence(writer->guard, service, NULL);
     }

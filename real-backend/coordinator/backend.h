@@ -260,7 +260,7 @@ bool handover_before_failback(struct real_backend *backend, struct op *op, uint3
 bool handover_on_reply(struct real_backend *backend, uint32_t from, const struct wire_said *reply);
 void handover_on_broken(struct real_backend *backend, uint32_t node);
 /* Lets the writes resume at once, unless the primaries have been told to move. */
-void handover_call_off(struct real_backend *backend, const struct handover *handover);
+void handover_call_off(struct real_backend *backend, const struct op *op);
 void handover_clear(struct handover *handover);
 
 /* ---- lifts.c ---- */

@@ -170,6 +170,12 @@ void op_cancel(struct real_backend *backend, uint64_t id)
         return;
     }
     op->canceled = true;
+    /* The core repeats a drain that shows no effect, and then forgets the one in its handover. */
+    for (struct op *earlier = backend->ops; earlier != op; earlier = earlier->next) {
+        if (earlier->step == OP_WHAT_IF && earlier->action.node == op->action.node) {
+            op_finish(earlier, CAU_RC_CANCELED, 0);
+        }
+    }
     switch (op->step) {
     case OP_QUEUED:
     case OP_WHAT_IF:
@@ -335,7 +341,7 @@ bool op_take(struct real_backend *backend, struct cau_event *ret)
     }
     *at = op->next;
     backend->given = op;
-    handover_call_off(backend, &op->handover);
+    handover_call_off(backend, op);
     measure_on_operation(backend, op);
     if (op->action.kind == CAU_ACT_INSTALL) {
         real_view_stack_stopped(backend->view, op->action.node, false);

@@ -30,9 +30,13 @@ char *guard_member_need(const struct guard *guard, const struct service *service
 char *guard_risk(const struct guard *guard, const struct service *service);
 
 /* Lists the nodes whose member might accept writes before it joins the others; malloc'd, or NULL.
- * With an agent that starts members alone, these are all that are in contact with the others, or
- * cannot be measured, and have not reported a peer discovery. */
+ * With an agent that starts members alone, these are all that have answered, or cannot be asked,
+ * and have not reported a peer discovery. */
 char *guard_lone_starters(const struct guard *guard, const struct service *service);
+
+/* Returns why the writes of a measured primary cannot be stopped, or its move not be proven;
+ * malloc'd, or NULL. */
+char *guard_find_move_obstacle(const struct guard *guard, const struct service *service);
 
 /* Returns why a run refuses the service, and the ways out; malloc'd. */
 char *guard_describe_hazard(const struct guard *guard, const struct service *service,

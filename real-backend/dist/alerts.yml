@@ -25,7 +25,7 @@ groups:
         expr: caucus_service_copy_banned == 1 and ignoring (service, node) caucus_services:latest
         for: 30m
         labels: {severity: warning}
-        annotations: {summary: "The copy of {{ $labels.service }} on {{ $labels.node }} of {{ $labels.cluster }} was left with a ban, and cannot take over; see caucus status."}
+        annotations: {summary: "The copy of {{ $labels.service }} on {{ $labels.node }} of {{ $labels.cluster }} was banned from promotion when last checked; see caucus status."}
       # Holds and exclusions are somebody's decision, and so only for information.
       - alert: CaucusUpdatesLeftOut
         expr: caucus_run_nodes_left_out{kind!~"held|excluded"} > 0 and ignoring (kind) caucus_run:latest

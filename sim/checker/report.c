@@ -96,8 +96,7 @@ static void check_left(struct sim_checker *c, const struct sim_world *world, uin
     const struct claim *claim = &c->turns[node].claim;
     const struct node_history *state = &c->nodes[node];
     /* A former primary stays out while its successor lacks a proof [SPEC 9.25]. */
-    if (state->suspended && c->judged[node].copy.was_primary &&
-        (claim->why == CAU_WHY_LAGGING_PROMOTED || c->judge.promoted_without_evidence)) {
+    if (state->suspended && state->keeps_last_writes) {
         return;
     }
     sim_nsec since = state->up_at > state->installed_at ? state->up_at : state->installed_at;
@@ -276,6 +275,10 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
 
 void checker_report_record(struct sim_checker *c, const struct cau_record *record)
 {
+    if (record->node != CAU_NO_NODE && (record->why == CAU_WHY_LAGGING_PROMOTED ||
+                                        (record->conditions & CAU_CONDITION_LAST_WRITES))) {
+        c->nodes[record->node].keeps_last_writes = true;
+    }
     const struct cau_options *options = &c->scenario->coordinators[c->run.holder].options;
     if (options->what_if || options->force_recovery) {
         return;

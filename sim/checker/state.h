@@ -49,6 +49,7 @@ struct node_history {
     sim_nsec stalled_at;          /* its replication last stalled, or 0 */
     uint64_t failed_services;     /* that runs have reported of it; bits by index */
     sim_nsec lost_at;             /* last went down by nobody's order */
+    bool keeps_last_writes;       /* by the run's account, which S74 checks */
 };
 
 /* A bad update whose harm a run has reported, or that was rolled back. */
@@ -250,7 +251,7 @@ enum judged_fact {
 struct judged_node {
     struct judged_copy {
         sim_nsec in_sync_since; /* beside a primary, although it is banned; or 0 */
-        bool lags, promoted, was_primary, lost_writes;
+        bool lags, promoted, lost_writes;
         bool drained_as_replica; /* beside a primary, and it has not caught up since */
     } copy;                      /* its replica */
     struct judged_run {

@@ -488,6 +488,8 @@ static void rewrite_coordinator(const struct reader *reader, uint32_t index)
     for (uint32_t i = 0; i < w->database_count; i++) {
         sim_time_shift(&successions(copy)[index * w->database_count + i].proof_due_at,
                        reader->clock);
+        sim_time_shift(&successions(copy)[index * w->database_count + i].blind_since,
+                       reader->clock);
     }
     rename_rings(w, &c->view);
     rename_rings(w, &c->told);

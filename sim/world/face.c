@@ -134,8 +134,7 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .waived = r->ban == CAU_BAN_WAIVED,
                                    .needs_rebuild = r->primary_changed,
                                    .promoted_lagging = r->promoted_lagging,
-                                   .has_evidence = r->follows_shutdown ||
-                                                   (r->follows != 0 && r->follows + 1 == r->term),
+                                   .has_evidence = (r->follows != 0 && r->follows + 1 == r->term),
                                    .goes_home = r->go_home,
                                    .demotion = r->demotion};
 }

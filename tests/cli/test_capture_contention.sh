@@ -45,7 +45,7 @@ cluster 3 "$fence$(machines 1)<clone id='dbs'>$(attributes meta_attributes meta 
     <primitive id='db' class='ocf' provider='pacemaker' type='Stateful'/></clone>" \
     "<rsc_colocation id='with' rsc='vm1' with-rsc='dbs' with-rsc-role='Master' score='INFINITY'/>"
 asked "dependencies 3 0"
-jq '.updates[0].breaks = ["vm1"]' c.json >broken.json
+jq '.updates[0].breaks = ["vm1"] | (.roles[] | select(.promotable)).catch_up = "0s"' c.json >broken.json
 without_pictures
 run broken ./broken.json
 want "the start fails on both nodes whose copies are current" [ "$(grep -c '"start_failed"' broken/world.ndjson)" = 2 ]

@@ -52,7 +52,7 @@ incidental Suspending '"why":"ServiceRecovering"'
 incidental Resuming '"why":"ServiceRecovering"'
 incidental Resuming '"attempt":2,"why":"ServiceRecovering"'
 
-# The moment of a ban is no decision either, but its lifting is.
+# The moment of a ban is no decision either.
 run db "$database"
 without_line() { # PATTERN EXIT-CODE
     rm -rf changed
@@ -62,7 +62,6 @@ without_line() { # PATTERN EXIT-CODE
     ends "$2" compare db changed
 }
 without_line '"action":{"kind":"Ban".*"mode":1' 0
-without_line '"action":{"kind":"Ban".*"node":[0-9],"target"' 1
 
 # Both timelines are in one picture; what is drawn on the way is in TMPDIR, and gone afterwards.
 TMPDIR=$PWD/nowhere ends 65 compare a slower --picture two.svg

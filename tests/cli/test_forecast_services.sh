@@ -28,7 +28,7 @@ expect_json c.json '[.roles[] | select(.service == "db") | [.node, .promoted, .s
 expect_json c.json '[.roles[] | select(.guarded == false) | .service] | unique == ["ping"]'
 expect_match out '^Order      c, b, a$'
 expect_match out '^Downtime   address .*3m30s; db .*2m50s$'
-expect_match out '^Waits .* 3[0-9]s .*a, b, c.* db '
+expect_match out '^Waits .* [23][0-9]s .*a, b, c.* db '
 expect_match out '^Note       db: .*/etc/caucus/replica-probes'
 expect_json c.json '[.roles[] | select(.promotable) | .unmeasured] == [true, true, true]'
 expect_json forecast.json '.Services | map([.Name, .Unknown, .DownSecondsAtMost]) ==

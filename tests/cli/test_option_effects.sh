@@ -70,7 +70,7 @@ canary_soak                              overtaken-canary-keeps-its-place       
 notify                                   none                                     journal
 may_stop                                 last-spare-after-two-lost-suspends       db
 elects_late                              quorum-goes-as-the-run-rests             db
-may_lose_writes                          replica-cannot-be-measured               other
+may_lose_writes                          crashed-replica-is-promoted-before-its-ban db
 recover_limit                            quorum-goes-as-the-run-rests             1s
 stop_cluster_stack                       real-09-two-plugins                      Always
 not_now_windows                          not-now-with-nothing-to-install          1

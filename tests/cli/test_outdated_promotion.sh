@@ -2,8 +2,8 @@
 # Simulated faults in which a run could have an outdated replica promoted [SPEC 3.2, 9.2, 9.24, 9.25].
 . tests/lib/checks.sh
 
-database() { # NODES AGENT
-    "$CAUCUS" scenario new --nodes "$1" --database postgresql | sed "s/pgsqlms/$2/" >"$tmp/s.json"
+database() { # NODES AGENT: the replicas have no lag, so only an outdated one lacks writes
+    "$CAUCUS" scenario new --nodes "$1" --database postgresql | sed "s/pgsqlms/$2/"'; s/"probed": true/&, "lag": "0s"/' >"$tmp/s.json"
 }
 simulate() { # OPTION...
     rm -rf "$tmp/run"
@@ -74,7 +74,7 @@ want "no drain may follow" jq -se '.[(map(.Event) | index("crash")):] | all(.Eve
 
 echo "a copy rejoins just before, or during, the drain of the primary"
 jq -n '{caucus: 1, cluster: {name: "c"}, nodes: [{name: "db%", count: 3}, {name: "web%", count: 2}],
-    roles: [range(1; 4) | {name: "pg\(.)", service: "db", node: "db\(.)", promotable: true, probed: true, catch_up: "1m", promoted: (. == 1)}],
+    roles: [range(1; 4) | {name: "pg\(.)", service: "db", node: "db\(.)", promotable: true, probed: true, lag: "0s", catch_up: "1m", promoted: (. == 1)}],
     updates: [{id: "kernel", install: "90s", restart: true}], policy: {node_order: ["web1", "db2", "db3", "db1", "web2"]}}' >"$tmp/s.json"
 for seconds in $(seq 20 30); do
     simulate --fault "crash:node=db1,when=web1:Restarting,after=10s,lasts=${seconds}s"

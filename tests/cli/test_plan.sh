@@ -110,7 +110,7 @@ want "a longer window would not help: $(cat out)" [ "$(grep -c '441d\|long enoug
 echo "not ready"
 jq '.updates[0].breaks = ["ip"] | .roles[0] = {name: "ip", node: "node1", with_promoted: true}' db.json >broken.json
 ends 1 plan broken.json --runs 10
-screen_wording '^Not ready' 'ip .*39s'
+screen_wording '^Not ready' 'ip .*30s'
 jq '.roles[0].movable = false | .policy.may_stop = ["web"] | .updates[0].breaks = ["web"]' pair.json >lost.json
 ends 1 plan lost.json --runs 10
 screen_wording '^Not ready.*web'

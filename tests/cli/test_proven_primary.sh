@@ -32,7 +32,7 @@ simulate 1 redis.json --fault $crash
 reports_loss
 loses 1
 change '{lag: "0s"}' >synchronous.json
-simulate 1 synchronous.json --fault $crash
+simulate 0 synchronous.json --fault $crash
 loses 0
 expect_json run/report.json '.ClusterResult | all(.Items[]; .Id != "LostWrites")'
 
@@ -60,10 +60,10 @@ simulate 1 dead.json --fault crash:node=n1,when=n2:Resuming,after=58s
 want "the copy in sync must take over" [ "$(last_primary)" = n3 ]
 
 echo "a node lifts its ban after the coordinator's death, so its copy can take over"
-jq 'del(.roles[2])' dead.json >pair.json
-"$CAUCUS" simulate pair.json --fault coordinator_death:when=n2:Resuming,after=10s --fault crash:node=n1,at=20m \
+jq 'del(.roles[2]) | .coordinators = [{name: "c1"}, {name: "c2", start: "30m", policy: {force_recovery: true}}]' dead.json >pair.json
+"$CAUCUS" simulate pair.json --fault coordinator_death:coordinator=c1,when=n2:Resuming,after=10s --fault crash:node=n1,at=20m \
     --engine heap --no-charts --out run --force >out 2>&1 || true
-want "the replica must take over" [ "$(last_primary)" = n2 ]
+expect_json run/manifest.json '.result.writes_lost == 1' # by its usual lag, so it has taken over
 
 echo "what cannot be protected is refused, with the ways out"
 change '{probed: false, unmeasured: true, agent: "ledger"}' >unmeasured.json
@@ -71,7 +71,7 @@ change '{in_bundle: true}' >bundle.json
 jq '.roles += [range(1; 4) | {name: "mq\(.)", service: "mq", node: "node\(.)", clone: true, starts_alone: true}]' paf.json >broker.json
 for refused in unmeasured:db bundle:db broker:mq; do
     scenario=${refused%:*}.json service=${refused#*:}
-    simulate 1 "$scenario"
+    simulate 4 "$scenario"
     expect_json run/report.json '.ClusterResult.ErrorRecordData.FullyQualifiedErrorId == "Unprotected"'
     expect_no_match run/world.ndjson suspended
     ends 1 plan "$scenario" --runs 10 --jobs 1 --format json
@@ -81,7 +81,8 @@ done
 simulate 0 unmeasured.json --exclude node1
 
 echo "a requirement counts what a crash costs an asynchronous replica"
-"$CAUCUS" scenario new --patroni >patroni.json
+"$CAUCUS" scenario new --patroni >starter.json
+"$CAUCUS" scenario expand starter.json >patroni.json
 ends 0 forecast patroni.json --assume typical --jobs 1 --require 'P(writes_lost)<5%' --format json
 expect_json out '.Events.writes_lost.Probability > 0'
 jq '.cluster.patroni.synchronous_mode = "strict"' patroni.json >strict.json

@@ -29,7 +29,7 @@ jq '.faults = [{kind: "replication_lag", nodes: ["node3"], at: "1s"}, {kind: "cr
 "$CAUCUS" forecast crash.json --runs 10 --format json >out 2>err || :
 is .Events.writes_lost.Runs 10
 "$CAUCUS" simulate crash.json --engine heap --details >out 2>err || :
-expect_wording out 'writes were lost'
+expect_wording out 'writes may be lost'
 
 echo "a replica that begins to lag while the other is drained is banned, so that crash loses nothing"
 "$CAUCUS" scenario expand three.json |

@@ -34,7 +34,7 @@ paf) software=postgres row=postgres schedule='quiet burst failback preferred' ;;
 esac
 # shellcheck source=/dev/null
 . "$real/databases/$software.sh"
-install_time=2s write_limit=1 write_pause=0.1 redis_parameters=()
+install_time=2s write_limit=1 write_pause=0.25 redis_parameters=()
 
 add_application() {
     configure <<END

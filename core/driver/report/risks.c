@@ -27,21 +27,24 @@ int cau_risk_write(struct cau_sink *sink, cau_msec at, const char *service, cons
 
 char *cau_risk_of_hazard(const char *service, enum cau_hazard hazard, const char *cause)
 {
-    static const char *const dangers[] = {
-        [CAU_HAZARD_UNMEASURED] =
-            ": nothing measures its replicas, so moving its primary can lose writes",
-        [CAU_HAZARD_BUNDLE] = ": Pacemaker ignores a ban of promotion in a bundle, so an outdated "
-                              "copy can become its primary",
-        [CAU_HAZARD_STARTS_ALONE] = CAU_RISK_STARTS_ALONE};
+    static const struct {
+        const char *danger, *remedy;
+    } texts[] = {[CAU_HAZARD_UNMEASURED] =
+                     {": nothing measures its replicas, so moving its primary can lose writes",
+                      "add a probe, "},
+                 [CAU_HAZARD_BUNDLE] = {": Pacemaker ignores a ban of promotion in a bundle, so an "
+                                        "outdated copy can become its primary",
+                                        ""},
+                 [CAU_HAZARD_STARTS_ALONE] = {CAU_RISK_STARTS_ALONE, "otherwise "}};
     CAU_TEXT(text);
-    cau_text_printf(&text, "%s%s", service, dangers[hazard]);
+    cau_text_printf(&text, "%s%s", service, texts[hazard].danger);
     if (cause != NULL) {
         cau_text_printf(&text, " (%s)", cause);
     }
     cau_text_printf(
         &text,
-        "; %s caucus-stateless if it keeps no data, or accept the loss with --may-lose-writes ",
-        hazard == CAU_HAZARD_UNMEASURED ? "add a probe, set" : "otherwise set");
+        "; %sset caucus-stateless if it keeps no data, or accept the loss with --may-lose-writes ",
+        texts[hazard].remedy);
     cau_text_word(&text, service);
     return cau_text_take(&text);
 }

@@ -4,8 +4,8 @@
 #include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/services/copies.h"
 
-/* Lists what Pacemaker stops before it demotes the primary. What needs those stops with them. */
-static void list_dependents(struct strv *ret, const struct cib *cib, const struct service *service)
+void database_list_dependents(struct strv *ret, const struct cib *cib,
+                              const struct service *service)
 {
     CIB_EACH(tie, cib->constraints)
     {
@@ -29,7 +29,7 @@ void database_init(struct database *ret, const struct guard *guard, uint32_t ind
     *ret =
         (struct database){.pause = xasprintf(STORE_PAUSE "%s.%s",
                                              wire_text(snapshot->nodes[node].id), service->name)};
-    list_dependents(&ret->dependents, &snapshot->cib, service);
+    database_list_dependents(&ret->dependents, &snapshot->cib, service);
     ret->wire = (struct wire_database){
         .service = service->name,
         .group = service->group,
@@ -39,7 +39,7 @@ void database_init(struct database *ret, const struct guard *guard, uint32_t ind
         .promotion = ban_find_promotion(&snapshot->cib, service),
         .dependents = (const char *const *)ret->dependents.list,
         .dependent_count = ret->dependents.count,
-        .term = primary != NULL ? copy_find_term(snapshot, service, primary->host) : 0,
+        .term = primary != NULL ? copy_find_term(guard, service, primary->host) : 0,
         .monitor_ms = guard->rows[index].monitor_ms,
         .protection = service->protection,
         .is_measured = guard_is_measured(guard, service),

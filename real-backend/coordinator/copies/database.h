@@ -11,6 +11,10 @@ struct database {
     char *pause;
 };
 
+/* Lists what Pacemaker stops before it demotes the primary. What needs those stops with them. */
+void database_list_dependents(struct strv *ret, const struct cib *cib,
+                              const struct service *service);
+
 /* `index` and `node` are positions among the snapshot's services and nodes. */
 void database_init(struct database *ret, const struct guard *guard, uint32_t index, uint32_t node);
 void database_clear(struct database *database);

@@ -147,9 +147,13 @@ void handover_on_broken(struct real_backend *backend, uint32_t node)
     handover_on_reply(backend, node, &all_ended);
 }
 
-void handover_call_off(struct real_backend *backend, const struct handover *handover)
+void handover_call_off(struct real_backend *backend, const struct op *op)
 {
-    for (uint32_t i = 0; i < handover->job_count && !handover->is_used; i++) {
+    const struct handover *handover = &op->handover;
+    uint8_t code = op->result.code;
+    bool may_move = handover->is_used && code != CAU_RC_REFUSED && code != CAU_RC_STALE &&
+                    code != CAU_RC_NO_QUORUM;
+    for (uint32_t i = 0; i < handover->job_count && !may_move; i++) {
         struct wire_request cancel = {.verb = WIRE_CANCEL, .target = handover->jobs[i].n};
         if (cancel.target != 0) {
             link_send(&backend->links[handover->jobs[i].link], &cancel);

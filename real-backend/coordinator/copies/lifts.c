@@ -68,6 +68,7 @@ bool lifts_on_reply(struct link *link, const struct wire_said *reply)
             lift->n = 0;
             lift->retry_at = backend_now(link->backend) + RETRY_MS;
             if (reply->code == CAU_RC_FAILED) {
+                lift->retry_at = CAU_NEVER;
                 backend_say(link->backend, link->node,
                             xasprintf("cannot lift its ban: %s", wire_text(reply->text)));
             }

@@ -73,14 +73,15 @@ static enum cau_hold read_hold(const struct service *service, const struct snaps
     return snapshot_has_word(node->note, alone) ? CAU_HOLD_WITHOUT_PRIMARY : CAU_HOLD_NONE;
 }
 
-/* Under Pacemaker, that is the time of the promotion, or of the probe that has found it since. */
-uint32_t copy_find_term(const struct snapshot *snapshot, const struct service *service,
-                        const char *node)
+/* That is PostgreSQL's timeline, or else the time of the promotion or of the probe that has found
+ * it since. */
+uint32_t copy_find_term(const struct guard *guard, const struct service *service, const char *node)
 {
-    if (snapshot->kind == KIND_PATRONI) {
-        const struct patroni_member *member =
-            patroni_find_member(&snapshot->patroni, snapshot_find_node(snapshot, node)->copy);
-        return member != NULL ? member->timeline : 0;
+    const struct snapshot *snapshot = guard->snapshot;
+    const char *report = guard_report_of(guard, node);
+    if (service->protection & CAU_PROTECT_SHUTDOWN) {
+        CAU_OWNED char *timeline = replication_next(&report, service, PROBE_TIMELINE);
+        return (uint32_t)strtoul(wire_text(timeline), NULL, 10);
     }
     const struct cib_node *status = cib_find_node(&snapshot->cib, node);
     const struct cib_result *last = NULL;
@@ -99,18 +100,12 @@ uint32_t copy_find_term(const struct snapshot *snapshot, const struct service *s
     return has_promoted ? (uint32_t)last->changed_at : 0;
 }
 
-static void read_proofs(struct cau_copy *copy, const struct guard *guard,
-                        const struct service *service, const char *node)
+static uint32_t find_predecessor(const struct guard *guard, const struct service *service,
+                                 const char *node)
 {
     const char *report = guard_report_of(guard, node);
-    for (char *proof; (proof = replication_next(&report, service, PROBE_FOLLOWS)) != NULL;
-         free(proof)) {
-        if (streq(proof, PROBE_SHUTDOWN)) {
-            copy->follows_shutdown = true;
-        } else {
-            copy->follows = (uint32_t)strtoul(proof, NULL, 10);
-        }
-    }
+    CAU_OWNED char *term = replication_next(&report, service, PROBE_FOLLOWS);
+    return (uint32_t)strtoul(wire_text(term), NULL, 10);
 }
 
 static enum cau_fact measure_copy(const struct guard *guard, uint32_t index,
@@ -179,11 +174,12 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
         bool may_be_lost = snapshot->observer.quorate && snapshot_lags_behind_corosync(snapshot) &&
                            !host->in_corosync;
         copy.will_be_demoted = may_be_lost || next == NULL || next->role != SERVICE_PROMOTED;
-        copy.term = copy_find_term(snapshot, service, host->name);
+        copy.term = copy_find_term(guard, service, host->name);
     } else if (copy.in_sync == CAU_FACT_GOOD) {
         copy.is_synchronous = guard_is_synchronous(guard, service, host->name);
     }
-    read_proofs(&copy, guard, service, host->name);
+    copy.follows = find_predecessor(guard, service, host->name);
+    copy.follows_shutdown = (service->protection & CAU_PROTECT_SHUTDOWN) != 0;
     return copy;
 }
 
@@ -242,13 +238,15 @@ void copy_tracker_update(struct copy_tracker *tracker, const struct guard *guard
         copy_tracker_clear(tracker);
         tracker->nodes = cau_text_take(&nodes);
     }
+    for (uint32_t i = 0; i < tracker->count; i++) {
+        cau_succession_set_sight(&tracker->list[i].succession, has_quorum, now);
+    }
     for (uint32_t i = 0; (has_quorum || has_same_nodes) && i < snapshot->services.count; i++) {
         if (guard->rows[i].promotable) {
             update_service(tracker, guard, i, has_quorum, now);
         }
     }
     for (uint32_t i = 0; !has_quorum && i < tracker->count; i++) {
-        cau_succession_lose_sight(&tracker->list[i].succession);
         for (uint32_t node = 0; node < tracker->list[i].node_count; node++) {
             cau_copy_lose_sight(&tracker->list[i].records[node], now);
         }

@@ -25,8 +25,7 @@ void copy_tracker_judge(struct copy_tracker *tracker, const struct guard *guard,
 char *copy_tracker_format(const struct copy_tracker *tracker, const struct cau_lock *lock);
 
 /* Returns cau_copy.term of the primary on that node. */
-uint32_t copy_find_term(const struct snapshot *snapshot, const struct service *service,
-                        const char *node);
+uint32_t copy_find_term(const struct guard *guard, const struct service *service, const char *node);
 
 /* `node` and `index` are positions among the snapshot's nodes and services. */
 

@@ -306,6 +306,7 @@ static void fill_row(struct guard *guard, uint32_t index)
     const struct service *service = &snapshot->services.list[index];
     struct service_counts now = service_count(service);
     bool is_measured = service->promotable && guard_is_measured(guard, service);
+    CAU_OWNED char *obstacle = is_measured ? guard_find_move_obstacle(guard, service) : NULL;
     bool has_reports = guard->rules->replication != NULL;
     CAU_OWNED char *lone_starters = has_reports ? guard_lone_starters(guard, service) : NULL;
     guard->rows[index] = (struct cau_service){
@@ -324,7 +325,8 @@ static void fill_row(struct guard *guard, uint32_t index)
         .stateless = service->stateless,
         .protection = service->protection,
         .may_lose_writes = may_lose_writes(guard, service),
-        .unmeasured = has_reports && service->promotable && now.promoted > 0 && !is_measured,
+        .unmeasured = has_reports && service->promotable && now.promoted > 0 &&
+                      (!is_measured || obstacle != NULL),
         .in_bundle = service->kind == SERVICE_BUNDLE,
         .starts_alone = lone_starters != NULL,
         .score_proves_sync = cau_agent_guarantees_sync(service->agent, is_measured),

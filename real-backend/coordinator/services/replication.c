@@ -3,6 +3,7 @@
 #include "real-backend/coordinator/replication.h"
 
 #include "core/driver/report/risks.h"
+#include "real-backend/coordinator/copies/database.h"
 
 #include <strings.h>
 
@@ -292,11 +293,32 @@ char *guard_lone_starters(const struct guard *guard, const struct service *servi
         const char *node = service->instances[i].node;
         CAU_OWNED char *joins = find_line(guard_report_of(guard, node), service, PROBE_JOINS);
         CAU_OWNED char *problem = problem_of_member(guard, service, node);
-        if (joins == NULL && (*problem == '\0' || starts_with(problem, PROBE_UNABLE))) {
+        bool is_known = count_peers(guard, service, node) > 0 || starts_with(problem, PROBE_UNABLE);
+        if (joins == NULL && (is_known || guard->rules->replication == NULL)) {
             cau_text_item(&nodes, ", ", "%s", node);
         }
     }
     return nodes.size > 0 ? cau_text_take(&nodes) : NULL;
+}
+
+char *guard_find_move_obstacle(const struct guard *guard, const struct service *service)
+{
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        char *gap =
+            find_line(guard_report_of(guard, service->instances[i].node), service, PROBE_GAP);
+        if (gap != NULL) {
+            return gap;
+        }
+    }
+    if (cau_agent_evidence(service->agent) != CAU_EVIDENCE_NONE ||
+        !guard_is_measured(guard, service)) {
+        return NULL;
+    }
+    STRV dependents = {0};
+    database_list_dependents(&dependents, &guard->snapshot->cib, service);
+    return dependents.count > 0 ? NULL
+                                : xstrdup("no resource depends on its primary, such as an address "
+                                          "whose stop would end the writes");
 }
 
 char *guard_describe_hazard(const struct guard *guard, const struct service *service,
@@ -306,6 +328,12 @@ char *guard_describe_hazard(const struct guard *guard, const struct service *ser
     if (hazard == CAU_HAZARD_STARTS_ALONE) {
         CAU_OWNED char *nodes = guard_lone_starters(guard, service);
         cause = xasprintf("no such list was reported by %s", wire_text(nodes));
+    } else if (hazard == CAU_HAZARD_UNMEASURED && guard_is_measured(guard, service)) {
+        cause = guard_find_move_obstacle(guard, service);
+        return xasprintf(
+            "%s: moving its primary can lose writes, because %s; correct that, or accept "
+            "the loss with --may-lose-writes %s",
+            service->name, wire_text(cause), service->name);
     } else if (hazard == CAU_HAZARD_UNMEASURED) {
         guard_evidence(guard, service, &cause);
     }

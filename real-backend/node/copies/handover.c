@@ -18,6 +18,7 @@
 
 #define POLL_MS     100
 #define SETTLE_MS   300000 /* for the dependents to stop */
+#define IDLE_MS     30000
 #define CATCH_UP_MS 30000
 #define COMMIT_MS   10000  /* beyond that, for the coordinator's write */
 #define DEMOTE_MS   120000 /* after that write, until the primary is demoted */
@@ -33,6 +34,7 @@ struct handover {
     cau_msec renew_at;                 /* of the constraint */
     pid_t pauser;                      /* the process that keeps the writes stopped, or 0 */
     int from_pauser;
+    bool stops_dependents;
     bool has_coordinator; /* the handover ends with its session */
 };
 
@@ -220,23 +222,30 @@ static bool await_move(struct handover *handover, cau_msec commit_limit, bool is
         if (node_canceled()) {
             break;
         }
+        if (has_lapsed) {
+            start_pauser(handover);
+        }
     }
     return true;
 }
 
-/* Chooses the driver if it can reach the primary, and else the user's probe. */
+/* Chooses the driver if it can reach the primary. A probe alone stops no writes, so it needs the
+ * dependents, unless the service is a stand-in that has none. */
 static bool choose_means(struct handover *handover, struct db_instances *instances)
 {
-    const struct wire_database *database = &handover->job->request->database;
-    const struct db_instance *instance = replica_find(instances, database);
+    const struct wire_request *request = handover->job->request;
+    const struct db_instance *instance = replica_find(instances, &request->database);
     const struct db_handover *driver = instance != NULL ? instance->driver->handover : NULL;
-    CAU_OWNED char *problem = driver != NULL
-                                  ? driver->locate(instance, &handover->local, &handover->primary)
-                                  : xstrdup("has no probe");
+    CAU_OWNED char *problem =
+        driver != NULL ? driver->locate(instance, &handover->local, &handover->primary)
+                       : xstrdup("cannot stop its writes by stopping what depends on it");
     handover->instance = problem == NULL ? instance : NULL;
-    handover->probe = replica_find_probe(database);
-    if (problem != NULL && handover->probe == NULL) {
-        handover->why = xasprintf("the replica on %s %s", handover->job->request->node, problem);
+    handover->probe = replica_find_probe(&request->database);
+    handover->stops_dependents = can_stop_dependents(request);
+    bool is_stand_in = driver == NULL && request->database.dependent_count == 0;
+    if (problem != NULL &&
+        (handover->probe == NULL || !(handover->stops_dependents || is_stand_in))) {
+        handover->why = xasprintf("the replica on %s %s", request->node, problem);
     }
     return handover->why == NULL;
 }
@@ -277,8 +286,10 @@ enum cau_reason handover_run(struct node_job *job, handover_on_ready *on_ready, 
                                 .from_pauser = -1,
                                 .has_coordinator = job->request->verb == WIRE_HAND_OVER};
     enum cau_reason why = CAU_WHY_REPLICA_BEHIND;
-    if (choose_means(&handover, &instances) &&
-        pause_begin(job->request, can_stop_dependents(job->request), &handover.why)) {
+    if (!await_idle_cluster(&handover, IDLE_MS)) { /* before anything is stopped */
+        handover.why = xstrdup("the cluster is still at work");
+    } else if (choose_means(&handover, &instances) &&
+               pause_begin(job->request, handover.stops_dependents, &handover.why)) {
         why = hand_over(&handover, on_ready);
     }
     stop_pauser(&handover);

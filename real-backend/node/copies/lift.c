@@ -50,7 +50,11 @@ void lift_when_in_sync(struct node_job *job, const struct lift_cluster *cluster,
         before = state;
         cau_msec age = clock_monotonic_ms() - since;
         if (state == LIFT_REPLICA && age >= find_delay(database, cluster->measure(job, context))) {
-            cluster->lift(job, context);
+            CAU_OWNED char *why = cluster->lift(job, context);
+            if (why != NULL) {
+                node_say_end(job, CAU_RC_FAILED, 0, "%s", why);
+                return;
+            }
         }
         poll(NULL, 0, (int)cau_msec_min(cau_msec_max(age / SLOWDOWN, POLL_MIN_MS), POLL_MAX_MS));
     }

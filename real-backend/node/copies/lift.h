@@ -18,7 +18,8 @@ enum lift_state {
 struct lift_cluster {
     enum lift_state (*read_state)(struct node_job *job, void *context);
     enum cau_fact (*measure)(struct node_job *job, void *context);
-    void (*lift)(struct node_job *job, void *context); /* unless the node's standby has begun */
+    /* Does nothing if the node's standby has begun. Returns NULL, or why it gives up; malloc'd. */
+    char *(*lift)(struct node_job *job, void *context);
 };
 
 /* Watches the copy of request->database, whose ban is request->name, and ends the job. */

@@ -8,13 +8,16 @@
 #include "real-backend/node/copies/placement.h"
 #include "real-backend/node/copies/replica.h"
 
-#define RETRY_MS 60000 /* after a handover that has failed, since each one stops the writes */
+/* Each handover stops the writes, so few are tried. */
+#define HANDOVERS_MAX 3
+#define RETRY_MS      60000
 
 struct watch {
     struct db_instances instances;
     struct placement placement;
     char *cib, *version; /* from which `placement` was read */
     cau_msec retry_at;
+    unsigned handovers;
 };
 
 static void watch_clear(struct watch *watch)
@@ -109,14 +112,14 @@ static char *remove_constraint(const char *cib, const char *id)
 }
 
 /* A preference may move the primary here as soon as the ban is gone. That needs a handover. */
-static void lift(struct node_job *job, void *context)
+static char *lift(struct node_job *job, void *context)
 {
     struct watch *watch = context;
     struct wire_request request = *job->request;
     PLACEMENT then = {0};
     CAU_OWNED char *cib = remove_constraint(watch->cib, request.name), *message = NULL;
     if (request.database.needs_handover && !placement_predict(&then, cib, &request)) {
-        return;
+        return NULL;
     }
     if (!streq(then.primary, request.node)) {
         delete_ban(job);
@@ -124,9 +127,14 @@ static void lift(struct node_job *job, void *context)
         struct node_job own = *job;
         own.request = &request;
         request.database.primary = watch->placement.primary;
-        handover_run(&own, delete_ban, &message);
+        enum cau_reason why = handover_run(&own, delete_ban, &message);
         watch->retry_at = clock_monotonic_ms() + RETRY_MS;
+        if (why == CAU_WHY_UNPROTECTED ||
+            (why != CAU_WHY_NONE && ++watch->handovers == HANDOVERS_MAX)) {
+            return xasprintf("the primary would then move here, but %s", message);
+        }
     }
+    return NULL;
 }
 
 void node_lift(struct node_job *job)

@@ -38,10 +38,11 @@ static enum cau_fact measure_self(struct node_job *job, void *context)
     return probe_fact_of(problem);
 }
 
-static void lift_ban(struct node_job *job, void *context)
+static char *lift_ban(struct node_job *job, void *context)
 {
     (void)context;
     patroni_lift_ban(job);
+    return NULL;
 }
 
 void patroni_lift(struct node_job *job)

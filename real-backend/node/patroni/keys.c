@@ -85,7 +85,6 @@ static void parse_member(struct patroni_keys *keys, const char *name, const char
         .ban = patroni_keep(&keys->pool, node_json_text(json, "tags." PATRONI_BAN_TAG)),
         .version = (uint32_t)node_json_number(json, "version", 0),
         .priority = (uint32_t)node_json_number(json, "tags.failover_priority", *priority == '\0'),
-        .timeline = (uint32_t)node_json_number(json, "timeline", 0),
         .is_primary = streq(role, "primary") || streq(role, "master"),
         .nosync = node_json_is_true(json, "tags.nosync"),
         .replicates_elsewhere = *source != '\0'};

@@ -15,7 +15,6 @@ static const struct cau_field member_rows[] = {
     NEEDED(struct patroni_member, ban, TEXT),
     PLAIN(struct patroni_member, version, UINT),
     PLAIN(struct patroni_member, priority, UINT),
-    PLAIN(struct patroni_member, timeline, UINT),
     PLAIN(struct patroni_member, is_primary, BOOL),
     PLAIN(struct patroni_member, is_synchronous, BOOL),
     PLAIN(struct patroni_member, nofailover, BOOL),

@@ -25,7 +25,6 @@ struct patroni_member {
     const char *ban;           /* the value of PATRONI_BAN_TAG, or "" */
     uint32_t version;          /* of Patroni: its major number */
     uint32_t priority;         /* failover_priority */
-    uint32_t timeline;         /* of PostgreSQL, or 0 */
     bool is_primary;           /* by its own account; it may have lost the leader key */
     bool is_synchronous;       /* Patroni lists it as a synchronous standby */
     bool nofailover, nosync;   /* its tags */

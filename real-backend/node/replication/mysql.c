@@ -184,9 +184,28 @@ static char *measure(const struct db_instance *instance)
                                                       : xstrdup(DB_NOT_PRIMARY);
 }
 
+/* Asks for the account's privileges as the primary sees it from this host. */
+static bool lacks_pause(const struct db_instance *instance)
+{
+    SESSION session = {.values = instance->values};
+    STRV local = {0}, primary = {0};
+    CAU_OWNED char *problem = locate(instance, &local, &primary);
+    CAU_OWNED char *grants =
+        problem == NULL ? run_client(&session, &primary, (struct node_tool){.input = "SHOW GRANTS"})
+                        : NULL;
+    return grants != NULL && strstr(grants, "GRANT ") != NULL && strstr(grants, "RELOAD") == NULL &&
+           strstr(grants, "FLUSH_TABLES") == NULL &&
+           strstr(grants, "ALL PRIVILEGES ON *.*") == NULL;
+}
+
 static bool report_mysql(const struct db_instance *instance, struct cau_text *report)
 {
-    return db_report_local(instance, report, instance->values[SOCKET]);
+    bool has_answered = db_report_local(instance, report, instance->values[SOCKET]);
+    if (has_answered && lacks_pause(instance)) {
+        db_append_line(report, instance->service, PROBE_GAP,
+                       "replication_user lacks the privilege RELOAD, which stops the writes");
+    }
+    return has_answered;
 }
 
 /* ---- the handover ---- */

@@ -32,10 +32,10 @@
 #define PROBE_STREAMING   "+" /* the name of a standby that can acknowledge commits */
 #define PROBE_NEEDED      "^" /* why this node's member cannot be spared now; it continues alike */
 #define PROBE_PEERS       "~" /* how many members this node's is in contact with, itself included */
-#define PROBE_GAP         "?" /* why some of the service's data is not measured */
+#define PROBE_GAP         "?" /* why some of the service's data is not measured, or not safe in a move */
 #define PROBE_JOINS       "&" /* empty: a new member here joins the others before it serves */
-#define PROBE_FOLLOWS     ">" /* this copy has all writes of the primary with that term, or else: */
-#define PROBE_SHUTDOWN    "shutdown" /* of the one before it, which was shut down cleanly */
+#define PROBE_FOLLOWS     ">" /* this copy has all writes of the primary with that term */
+#define PROBE_TIMELINE    "@" /* the term of this node's primary, if it is PostgreSQL */
 
 /* How a PROBLEM begins if nothing is known: temporarily, or until somebody changes the setup. */
 #define PROBE_UNKNOWN "cannot be checked: "

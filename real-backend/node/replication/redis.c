@@ -103,12 +103,17 @@ static char *format_socket(const struct db_instance *instance)
     return xasprintf("%s/%s", instance->values[RUNDIR], instance->values[SOCKET]);
 }
 
+static void add_local_address(struct strv *address, const struct db_instance *instance)
+{
+    CAU_OWNED char *socket = format_socket(instance), *path = node_path("%s", socket);
+    strv_add(address, "-s");
+    strv_add(address, path);
+}
+
 static char *locate(const struct db_instance *instance, struct strv *local, struct strv *primary)
 {
     SESSION session = open_session(instance);
-    CAU_OWNED char *socket = format_socket(instance), *path = node_path("%s", socket);
-    strv_add(local, "-s");
-    strv_add(local, path);
+    add_local_address(local, instance);
     CAU_OWNED char *replica = query_info(&session, local);
     if (replica == NULL) {
         return xstrdup(session.problem);
@@ -176,15 +181,29 @@ static char *measure(const struct db_instance *instance)
                : xstrdup(DB_NOT_PRIMARY);
 }
 
+static bool lacks_pause(const struct db_instance *instance)
+{
+    SESSION session = open_session(instance);
+    STRV local = {0};
+    add_local_address(&local, instance);
+    CAU_OWNED char *server = query(&session, &local, "info server", "redis_version:");
+    CAU_OWNED char *version = db_field(wire_text(server), "redis_version");
+    return server != NULL && strverscmp(version, "6.2") < 0;
+}
+
 static bool report_redis(const struct db_instance *instance, struct cau_text *report)
 {
     CAU_OWNED char *socket = format_socket(instance);
-    return db_report_local(instance, report, socket);
+    bool has_answered = db_report_local(instance, report, socket);
+    if (has_answered && lacks_pause(instance)) {
+        db_append_line(report, instance->service, PROBE_GAP,
+                       "Redis before 6.2 cannot pause writes");
+    }
+    return has_answered;
 }
 
 /* ---- the handover ---- */
 
-/* Redis has that kind of pause since 6.2. */
 static char *pause_writes(const struct db_instance *instance, const struct strv *address, int fd)
 {
     SESSION session = open_session(instance);

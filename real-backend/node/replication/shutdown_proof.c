@@ -5,7 +5,6 @@
 
 #include <inttypes.h>
 #include <limits.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #define RECORD_MAX  256 /* more than the checkpoint and a page header */
@@ -24,37 +23,31 @@ static char *find_waldump(const char *data, bool is_old)
                          : NULL;
 }
 
-static time_t modified_at(const char *directory, const char *name)
-{
-    CAU_OWNED char *path = node_path("%s/%s", directory, name);
-    struct stat about;
-    return stat(path, &about) == 0 ? about.st_mtime : 0;
-}
-
-/* Returns the name of the history that the running server has written at its promotion, malloc'd.
- * NULL: it was started as a primary. */
-static char *find_history(const char *data, const char *wal)
+/* Returns the name of the latest history, malloc'd; NULL in the first timeline. */
+static char *find_history(const char *wal)
 {
     CAU_OWNED char *path = node_path("%s", wal);
     STRV names = {0};
     node_list_dir(path, &names);
     for (uint32_t i = names.count; i-- > 0;) {
         if (ends_with(names.list[i], ".history")) {
-            bool is_own = modified_at(wal, names.list[i]) >= modified_at(data, "postmaster.opts");
-            return is_own ? xstrdup(names.list[i]) : NULL;
+            return xstrdup(names.list[i]);
         }
     }
     return NULL;
 }
 
 /* Returns where the last timeline of a history ends. Its lines are "TIMELINE\tHIGH/LOW\tREASON". */
-static uint64_t parse_switch_point(const char *history)
+static uint64_t parse_switch_point(const char *history, unsigned long *ret_timeline)
 {
     uint64_t point = 0;
     const char *line;
     for (size_t size; next_line(&history, &line, &size);) {
         const char *tab = memchr(line, '\t', size);
-        point = tab != NULL ? postgres_parse_position(tab + 1) : point;
+        if (tab != NULL) {
+            *ret_timeline = strtoul(line, NULL, 10);
+            point = postgres_parse_position(tab + 1);
+        }
     }
     return point;
 }
@@ -64,12 +57,14 @@ static void add_position(struct strv *argv, const char *option, uint64_t positio
     strv_addf(argv, "--%s=%" PRIX64 "/%" PRIX64, option, position >> 32, position & UINT32_MAX);
 }
 
-/* The new timeline's first segment begins with a copy of the former one's last records. */
-static bool ends_with_shutdown(const struct postgres_server *server, const char *waldump,
-                               const char *wal, const char *history)
+/* Returns the timeline before this one if it ends with a shutdown, or else 0. The new timeline's
+ * first segment begins with a copy of the former one's last records. */
+static unsigned long find_predecessor(const struct postgres_server *server, const char *waldump,
+                                      const char *wal, const char *history)
 {
     CAU_OWNED char *text = node_read("%s/%s", wal, history), *path = node_path("%s", wal);
-    uint64_t end = parse_switch_point(wire_text(text));
+    unsigned long timeline = 0;
+    uint64_t end = parse_switch_point(wire_text(text), &timeline);
     STRV argv = {0};
     postgres_begin_command(&argv, server);
     strv_add(&argv, waldump);
@@ -81,7 +76,9 @@ static bool ends_with_shutdown(const struct postgres_server *server, const char 
     CAU_OWNED char *output = node_tool_output(
         (struct node_tool){.argv = (const char *const *)argv.list, .limit_ms = DB_QUERY_MS});
     CAU_OWNED char *last = db_field(wire_text(output), "rmgr");
-    return starts_with(last, "XLOG ") && strstr(last, "desc: CHECKPOINT_SHUTDOWN") != NULL;
+    bool is_shutdown =
+        starts_with(last, "XLOG ") && strstr(last, "desc: CHECKPOINT_SHUTDOWN") != NULL;
+    return is_shutdown ? timeline : 0;
 }
 
 void shutdown_proof_report(struct cau_text *report, const struct postgres_server *server)
@@ -89,12 +86,16 @@ void shutdown_proof_report(struct cau_text *report, const struct postgres_server
     const char *service = server->service, *data = server->data;
     bool is_old = node_has("%s/pg_xlog", data);
     CAU_OWNED char *wal = xasprintf("%s/%s", data, is_old ? "pg_xlog" : "pg_wal");
-    CAU_OWNED char *waldump = find_waldump(data, is_old), *history = find_history(data, wal);
-    if (waldump != NULL && access(waldump, X_OK) != 0) {
-        CAU_OWNED char *gap = xasprintf("%s, which proves a switchover, is missing", waldump);
-        db_append_line(report, service, PROBE_GAP, gap);
-    } else if (waldump != NULL && history != NULL &&
-               ends_with_shutdown(server, waldump, wal, history)) {
-        db_append_line(report, service, PROBE_FOLLOWS, PROBE_SHUTDOWN);
+    CAU_OWNED char *waldump = find_waldump(data, is_old), *history = find_history(wal);
+    if (waldump == NULL) {
+        return;
+    }
+    cau_text_printf(report, "%s\t" PROBE_TIMELINE "\t%lu\n", service,
+                    history != NULL ? strtoul(history, NULL, 16) : 1);
+    if (access(waldump, X_OK) != 0) {
+        cau_text_printf(report, "%s\t" PROBE_GAP "\t%s is missing\n", service, waldump);
+    } else if (history != NULL) {
+        cau_text_printf(report, "%s\t" PROBE_FOLLOWS "\t%lu\n", service,
+                        find_predecessor(server, waldump, wal, history));
     }
 }

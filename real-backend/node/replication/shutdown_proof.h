@@ -7,8 +7,8 @@
 
 #include "real-backend/node/replication/postgres.h"
 
-/* Appends PROBE_FOLLOWS if that primary has the proof, or PROBE_GAP if its
- * node lacks the program that reads it. */
+/* Appends the PROBE_TIMELINE and PROBE_FOLLOWS of that primary, or PROBE_GAP if its node lacks the
+ * program that reads the log. */
 void shutdown_proof_report(struct cau_text *report, const struct postgres_server *server);
 
 #endif

@@ -44,10 +44,11 @@ void check_unprotected(struct check *check)
             continue;
         }
         CAU_OWNED char *message = guard_describe_hazard(&check->guard.guard, service, hazard);
-        CAU_OWNED char *remedy =
-            hazard == CAU_HAZARD_UNMEASURED ? format_probe_command(service) : xstrdup("");
+        bool needs_probe =
+            hazard == CAU_HAZARD_UNMEASURED && !guard_is_measured(&check->guard.guard, service);
+        CAU_OWNED char *remedy = needs_probe ? format_probe_command(service) : xstrdup("");
         check_find(check, NULL, remedy, "%s", message);
-        check->findings[check->finding_count - 1].service = service->name;
+        check->findings[check->finding_count - 1].service = needs_probe ? service->name : NULL;
         check->findings[check->finding_count - 1].why = CAU_WHY_UNPROTECTED;
     }
 }

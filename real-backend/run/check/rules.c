@@ -399,8 +399,7 @@ const struct check_rule check_rules[] = {
     /* A run can [keep the writes](SERVICES.md#services-that-a-run-refuses) of each service, or
      * `may_lose_writes` names it. */
     {"unprotected",
-     CHECK_WITH_CIB | CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY | CHECK_SEVERAL |
-         CHECK_IN_PART,
+     CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY | CHECK_SEVERAL | CHECK_IN_PART,
      NULL, check_unprotected, NULL},
     /* The cluster has quorum, every node is online, and nothing is in maintenance mode. */
     {"available", CHECK_ERROR | CHECK_BY_STATUS, NULL, available, NULL},

@@ -305,7 +305,7 @@ void check_preferences(struct check *check)
     const struct services *services = &check->snapshot->services;
     for (uint32_t i = 0; i < services->count; i++) {
         if (!services->list[i].promotable || services->list[i].kind != SERVICE_BUNDLE ||
-            check->guard.guard.rows[i].score_proves_sync) {
+            services->list[i].stateless) {
             continue;
         }
         CAU_OWNED uint8_t *dependents = xcalloc(services->count, sizeof *dependents);

@@ -107,7 +107,6 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
         !(role.in_sync && (copy->lags || !c->scenario->roles[index].in_sync));
     copy->lags = !role.in_sync;
     copy->promoted = role.promoted;
-    copy->was_primary |= role.promoted || c->scenario->roles[index].promoted;
     copy->lost_writes = role.promoted_lagging;
 }
 

@@ -213,7 +213,8 @@ char *verify_basis_text(const struct verify_answer *answer)
             break;
         }
     }
-    cau_text_say(&text, ". A running replica never lags, and lost writes are not counted.");
+    cau_text_say(&text,
+                 ". A running replica has only its usual lag, and lost writes are not counted.");
     const struct verify_timings *timings = &answer->worst->timings;
     if (omits_later_crashes(timings)) {
         CAU_OWNED char *delayed =

@@ -329,13 +329,14 @@ void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t obser
     }
     coords(w)[coordinator].has_copy_facts &= observer == NONE;
     for (uint32_t i = 0; (i = next_service(w, i)) < w->scenario->service_count; i++) {
+        cau_succession_set_sight(succession_of(w, coordinator, i), has_quorum,
+                                 sim_world_clock(w, coordinator, w->now));
         if (observer != NONE) {
             update_service(w, coordinator, observer, i);
         }
         if (has_quorum) {
             continue;
         }
-        cau_succession_lose_sight(succession_of(w, coordinator, i));
         for (uint32_t k = 0; k < w->scenario->services[i].role_count; k++) {
             cau_copy_lose_sight(&records_of(w, coordinator, i)[k],
                                 sim_world_clock(w, coordinator, w->now));

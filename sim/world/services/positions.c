@@ -109,8 +109,8 @@ void sim_positions_demote(struct sim_world *w, uint32_t role)
         if (r != primary && r->state == SIM_ROLE_RUNNING && r->in_sync &&
             is_linked(w, role, service->roles[i])) {
             r->trails = false;
-            r->follows = was_paused ? primary->term : 0;
             r->follows_shutdown = (service->protection & CAU_PROTECT_SHUTDOWN) != 0;
+            r->follows = was_paused || r->follows_shutdown ? primary->term : 0;
         }
     }
 }

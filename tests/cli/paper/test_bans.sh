@@ -102,7 +102,7 @@ is_placed standby@n2
 
 echo "a primary in a bundle is refused, since Pacemaker would ignore its bans"
 bundle_pair
-ends 1 run root@n1 --force
+ends 4 run root@n1 --force
 expect_match "$tmp/err" 'refused: db-bundle: .* bundle.* --may-lose-writes db-bundle'
 cib_lacks caucus-by
 

@@ -61,7 +61,7 @@ want "only db is measured" jq -e '[.roles[] | select(.promotable) | [.service, .
     [["cache", null, true], ["db", true, null]]' live.json
 want "the QDevice is missing" jq -e '.cluster.quorum == {expected_votes: 5} and .nodes[0].impaired == "qdevice"' live.json
 # shellcheck disable=SC2086
-ends 0 forecast root@n1 --runs 10 $plugin
+ends 0 forecast root@n1 --runs 10 $plugin --may-lose-writes cache
 want "no node can leave: $(cat out)" grep -q '^Fails .*quorum' out
 expect_wording out 'n1, n2, n3: .*QDevice'
 

@@ -77,7 +77,9 @@ exits 3
 echo "a replica without a score, of a database that is not found"
 cluster 2 "$(clone db pgsqlms promotable=true)"
 score db n1 10
-check 2
+check 1
+expect_wording "$tmp/log" '^error: db.*unprotected'
+check 2 --may-lose-writes db
 expect_wording "$tmp/log" '^warning: n1: .*db.*drain-waits'
 expect_wording "$tmp/log" '^warning: .*db.*unmeasured'
 has_not_logged elects-late

@@ -70,7 +70,7 @@ exits 64
 updated ''
 
 echo "replicas that are not measured"
-cluster 3 "$(clone db Stateful promotable=true)$(clone cache Stateful promotable=true)" \
+cluster 3 "$(clone db ledger promotable=true)$(clone cache Stateful promotable=true)" \
     "$(location db-clone n3 -INFINITY)$(location cache-clone n3 -INFINITY)"
 for service in db cache; do
     score $service n1 10
@@ -81,7 +81,9 @@ check 2
 has_logged '^warning: n1: .*/etc/caucus/replica-probes/cache'
 install -D /bin/true "$paper/n1/etc/caucus/replica-probes/cache"
 risk='[^:]* db\b[^(]*('
-check 0
+check 1
+has_logged "^error: db: .*--may-lose-writes db"
+check 0 --may-lose-writes db
 expect_log_wording "$risk.*\[score-only\]"
 has_not_logged cache
 start --nodes n3

@@ -5,7 +5,7 @@
 mask_wording 's/ \(.*\)//' # why a service is not measured depends on which nodes have answered
 
 what_if() {
-    coordinate root@n1 --what-if --no-forecast --cau-plugin-name exec --cau-plugin-arguments "Id=update;Command=$paper/bin/update"
+    coordinate root@n1 --what-if --no-forecast --cau-plugin-name exec --cau-plugin-arguments "Id=update;Command=$paper/bin/update" "$@"
     wait "$coordinator" || :
 }
 # serve NAME ARGUMENT...: each node gets a process of that name.
@@ -26,7 +26,7 @@ until_logged() {
     done
     has_logged "$until_pattern"
 }
-any_check() { "$CAUCUS" check root@n1 --skip packages,sources,proxy,room,restart,versions >"$tmp/log" 2>&1 || :; }
+any_check() { "$CAUCUS" check root@n1 --skip packages,sources,proxy,room,restart,versions "$@" >"$tmp/log" 2>&1 || :; }
 
 echo "an unknown clone is at risk, unless it is known or declared to keep no data"
 delayed_pair "$(clone store unknown)$(clone sql mysql)$(clone proxy haproxy)$(clone locks controld)$(clone gateway ping)
@@ -97,26 +97,26 @@ chmod +x "$paper/bin/rabbitmqctl"
 printf 'peers 3\nmirrored synced 0 3 jobs in /\nstream none 0 0 log in /\n' >"$tmp/n1"
 printf 'peers 3\nmirrored behind 1 3 jobs in /\n' >"$tmp/n2"
 printf 'peers 1\n' >"$tmp/n3"
-until_logged 'mq on n1 has the only synchronized copy of the queue jobs in /; .* n3 is not connected' what_if
-until_logged 'instances of mq are not measured (Caucus cannot measure its streams)' any_check
+until_logged 'mq on n1 has the only synchronized copy of the queue jobs in /; .* n3 is not connected' what_if --may-lose-writes mq
+until_logged 'instances of mq are not measured (Caucus cannot measure its streams)' any_check --may-lose-writes mq
 want "nothing may be changed without a run" grep -q behind "$tmp/n2"
 cp "$tmp/n2" "$tmp/n3"
-start --nodes n1,n2
+start --nodes n1,n2 --may-lose-writes mq
 exits 0
 updated 'n2 n1'
 has_logged '^At risk   mq: .*cluster_formation.classic_config.nodes'
 has_logged 'a service at risk may have lost data'
 has_not_logged 'No service was interrupted'
 
-echo "brokers are at risk until each reports that it joins the others before it serves"
+echo "brokers are refused until each reports that it joins the others before it serves"
 printf 'peers 3\njoins\n' | tee "$tmp/n1" >"$tmp/n3"
 any_check
-has_logged '^warning: mq: .*cluster_formation.*[a-z] n2)'
+has_logged '^error: mq: .*cluster_formation.*[a-z] n2)'
 ends 0 capture root@n1 --out "$tmp/brokers.json"
 jq '.updates = [{id: "app", restart: true}]' "$tmp/brokers.json" >"$tmp/updates.json"
-ends 0 plan "$tmp/updates.json" --runs 10
+ends 0 plan "$tmp/updates.json" --runs 10 --may-lose-writes mq
 want "the plan must say so: $(cat "$tmp/out")" grep -q '^At risk  *mq: ' "$tmp/out"
-ends 0 simulate "$tmp/updates.json" --out "$tmp/simulated"
+ends 0 simulate "$tmp/updates.json" --may-lose-writes mq --out "$tmp/simulated"
 want "and so must a simulation" grep -q 'mq: .*cluster_formation' "$tmp/simulated/report.json"
 cp "$tmp/n1" "$tmp/n2"
 sed -i '1a sleep 2' "$paper/bin/rabbitmqctl" # two calls take longer than a run waits for one answer

@@ -138,7 +138,7 @@ lifted() {
     check_exit a 1
     check_json "$(report_of a)" '.ClusterResult.Items[0].Id == "LostWrites"'
 }
-has_lifted() { ! is_banned "$1" && ! on "$1" pgrep caucus-node; }
+has_lifted() { ! is_banned "$1" && ! on "$1" pgrep caucus-node >/dev/null; }
 
 # A job writes without a pause while the primary is drained.
 burst() {

@@ -32,7 +32,7 @@ struct draft {
     unsigned nodes, sites, plugins;
     unsigned
         density; /* percent of the rows' chances: some clusters are plain, some full of quirks */
-    bool services, elects_late, tolerant;
+    bool services, elects_late, may_lose_writes, tolerant;
     bool rolls_back;          /* auto_rollback */
     bool unstable;            /* updates destabilize services instead of breaking them */
     const char *failure_keys; /* of all roles */

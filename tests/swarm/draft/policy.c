@@ -151,6 +151,10 @@ void put_policy(struct draft *d)
     if (d->services) {
         first = put_rows(d, d->patroni ? patroni_policy_rows : service_policy_rows, first);
     }
+    if (d->may_lose_writes) {
+        fprintf(d->file, "%s\"may_lose_writes\":[\"db\"]", first ? "" : ",");
+        first = false;
+    }
     if (chance(&d->dice, 3)) {
         write_earlier_run(d);
         fprintf(d->file, "%s\"only_failed_of\":\"%s\"", first ? "" : ",", d->earlier);

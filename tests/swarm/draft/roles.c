@@ -26,6 +26,7 @@ static void put_services(struct draft *d)
     bool all_promoted = chance(&d->dice, 10) && !d->elects_late, clone = chance(&d->dice, 75);
     unsigned monitor = between(&d->dice, 0, 40), replicas = between(&d->dice, 2, 3);
     bool unmeasured = !probed && chance(&d->dice, 25), synchronous = probed && chance(&d->dice, 10);
+    d->may_lose_writes = unmeasured && monitor % 3 != 0;
     bool outranks = !all_promoted && chance(&d->dice, 25);
     for (unsigned i = 0; i < replicas && i < d->nodes; i++) {
         fprintf(d->file,
@@ -37,6 +38,7 @@ static void put_services(struct draft *d)
                 truth(i == 0 || chance(&d->dice, 85)));
         fprintf(d->file, "\"unmeasured\":%s,\"outranks_primary\":%s,\"min_instances\":%d,",
                 truth(unmeasured), truth(outranks), synchronous ? 2 : 1);
+        fputs(synchronous ? "\"lag\":\"0s\"," : "", d->file);
         /* These depend on an earlier draw, so that the seeds of past findings keep their meaning.
          */
         fprintf(d->file, "\"agent\":\"%s\",\"stateless\":%s,",

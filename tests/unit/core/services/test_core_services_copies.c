@@ -252,6 +252,7 @@ static void each_possible_successor_gets_the_last_writes(void)
     CU_ASSERT_FALSE(hands_over_to("redis", LAGS_WITH(1), FOLLOWS_WITH(1))); /* it gets a ban */
     CU_ASSERT_FALSE(
         hands_over_to("redis", UP(.instance = REPLICA, .is_replica_only = true), FOLLOWS));
+    CU_ASSERT_FALSE(hands_over_to("redis", LAGS_WITH(0), FOLLOWS_WITH(1))); /* it has no score */
     CU_ASSERT_FALSE(hands_over_to("redis", DRAINED, FOLLOWS));
     CU_ASSERT_FALSE(hands_over_to("pgsqlms", FOLLOWS, FOLLOWS)); /* its shutdown does that */
 }

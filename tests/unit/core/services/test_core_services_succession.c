@@ -68,14 +68,13 @@ static void a_handover_proves_only_its_own_term(void)
 
 static void a_shutdown_proves_only_the_next_primary(void)
 {
-    const struct cau_copy successor = UP(.instance = PRIMARY, .term = 2, .follows_shutdown = true);
-    begin(FOLLOWS, FOLLOWS);
-    CU_ASSERT_EQUAL(see(FOLLOWS, successor, FOLLOWS), PROVEN);
+    const struct cau_copy successor =
+        UP(.instance = PRIMARY, .term = 2, .follows = 1, .follows_shutdown = true);
     begin(FOLLOWS, FOLLOWS);
     replace_coordinator();
     CU_ASSERT_EQUAL(see(DRAINED, successor, FOLLOWS), PROVEN);
-    begin(FOLLOWS, FOLLOWS); /* the third may have been the primary between them */
-    replace_coordinator();
+    CU_ASSERT_EQUAL(see(DRAINED, FOLLOWS, successor), AWAITED); /* it has stalled since */
+    begin(FOLLOWS, FOLLOWS); /* the first may have restarted before its crash */
     CU_ASSERT_EQUAL(see(DOWN, successor, FOLLOWS), AWAITED);
 }
 
@@ -91,7 +90,12 @@ static void replication_must_be_synchronous_to_that_very_copy(void)
     see(LEADS(1), FOLLOWS, SYNCHRONOUS);
     CU_ASSERT_EQUAL(see(DOWN, LEADS(2), FOLLOWS), AWAITED);
     begin(SYNCHRONOUS, FOLLOWS);
-    cau_succession_lose_sight(&succession);
+    cau_succession_set_sight(&succession, false, now);
+    cau_succession_set_sight(&succession, true, ++now);
+    CU_ASSERT_EQUAL(see(DOWN, LEADS(2), FOLLOWS), PROVEN);
+    begin(SYNCHRONOUS, FOLLOWS);
+    cau_succession_set_sight(&succession, false, now);
+    cau_succession_set_sight(&succession, true, now += WAIT_MS);
     CU_ASSERT_EQUAL(see(DOWN, LEADS(2), FOLLOWS), AWAITED);
 }
 
