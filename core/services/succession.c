@@ -68,8 +68,8 @@ static bool is_proven(const struct cau_succession *succession, const struct cau_
                has_only_banned_rivals(copies, number);
     }
     /* A primary that has crashed since its shutdown may have run again in the same term. */
-    const struct cau_copy *former = &copies->list[recorded->copy - 1];
-    bool is_final = !copy->follows_shutdown || former->drained || former->online;
+    bool is_final = !copy->follows_shutdown || succession->was_demoted ||
+                    copies->list[recorded->copy - 1].drained;
     return (copy->follows != 0 && copy->follows == recorded->term && is_final) ||
            (succession->synchronous & bit_of(number)) != 0;
 }
@@ -85,6 +85,7 @@ static void record_primary(struct cau_succession *succession, const struct cau_c
     }
     succession->primary.term = primary->term != 0 ? primary->term : succession->primary.term;
     succession->is_watched = succession->primary.is_recorded = true;
+    succession->was_demoted = false;
     /* Replicas are not measured against a primary that is leaving. One that has crashed stops
      * answering before its cluster notices that. */
     bool is_leaving = !is_working_primary(primary) || primary->will_be_demoted;
@@ -110,6 +111,10 @@ void cau_succession_update(struct cau_succession *succession, const struct cau_c
     if (!cau_service_must_keep_writes(copies->service)) {
         *succession = (struct cau_succession){0};
         return;
+    }
+    if (succession->primary.copy != 0) {
+        const struct cau_copy *former = &copies->list[succession->primary.copy - 1];
+        succession->was_demoted |= former->online && !cau_copy_is_primary(former);
     }
     uint32_t number = find_primary(succession, copies);
     if (succession->successor != 0 && number != succession->successor) {

@@ -26,8 +26,9 @@ struct cau_succession {
     struct cau_primary primary;
     uint32_t successor; /* the new primary that has no proof so far, or 0 */
     bool is_watched;    /* this coordinator has seen the cluster ever since it last saw `primary` */
+    bool was_demoted;   /* it has seen `primary` online, but no longer promoted */
     bool is_unproven;
-    uint8_t reserved[6];
+    uint8_t reserved[5];
 };
 
 /* Updates the record from any view, with or without quorum. */

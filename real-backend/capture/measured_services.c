@@ -4,6 +4,7 @@
 #include "real-backend/capture/measured_services.h"
 
 #include "core/driver/times.h"
+#include "core/services/agents.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
 
@@ -131,7 +132,9 @@ static void learn_catch_up(const struct calibration *calibration, struct scenari
         return;
     }
     sim_nsec seen = median_of(calibration, role, MEASURED_CATCH_UP);
-    sim_nsec lag = role->probed ? 0 : role->monitor; /* the simulation adds that itself */
+    bool awaits_monitor = !role->probed && cau_agent_guarantees_sync(role->agent, false) &&
+                          !cau_agent_has(role->agent, CAU_AGENT_WITHDRAWS_SCORE);
+    sim_nsec lag = awaits_monitor ? role->monitor : 0; /* the simulation adds that itself */
     if (seen >= 0) {
         role->catch_up = (struct scenario_dist){.law = LAW_FIXED, .a = seen > lag ? seen - lag : 0};
         role->catch_up_guessed = false;

@@ -76,7 +76,7 @@ run db db.json --engine heap
 jq '.measured = {} | .roles[] |= (del(.demote, .stop, .start, .promote, .catch_up) | .unknown = {stop: "1h", start: "1h"})' \
     db.json >db-guess.json
 ends 0 calibrate db --on db-guess.json --out db-known.json
-want "the service's line: $(cat out)" grep -Eq '^db +1 +14s( +-){5} +2m0.1s$' out
+want "the service's line: $(cat out)" grep -Eq '^db +1 +14s( +-){5} +2m1s$' out
 ends 0 calibrate db --on db-guess.json --out db-known.json --format json
 want "the same as JSON: $(cat out)" [ "$(jq -c '[.Install.Samples, .Scan.MedianSeconds + 0,
     (.Services[] | select(.Name == "db") | (.Downtime.MedianSeconds | round), .Stop)]' out 2>&1)" = '[10,3,14,{"Samples":0}]' ]
@@ -88,7 +88,7 @@ known=$(length db-known.json)
 want "with replicas too: $known, not $real" [ "$(jq -n "($known / $real - 1) | fabs < 0.02")" = true ]
 echo '{"ClusterResult": {"Services": [7, {"Name": "db", "Outages": [{"Duration": 3}]}]}}' >db/report.json
 ends 0 calibrate db
-want "a damaged report adds nothing" grep -Eq '^db +0( +-){6} +2m0.1s$' out
+want "a damaged report adds nothing" grep -Eq '^db +0( +-){6} +2m1s$' out
 
 # A log-normal time is found again; one with two peaks is not forced into that shape.
 jq '.nodes = 60 | .node_defaults = {shutdown: "0s", boot: {lognormal: {median: "100s", sigma: 0.3}},

@@ -12,8 +12,8 @@ mask_wording '/`caucus verify`/s/[0-9]+ /N /' # the number of faults changes wit
 ends 0 capture --cib "$cluster" --corosync-conf "$corosync" --out shop.json
 ends 0 forecast shop.json
 record_wording "the forecast of a captured cluster" <out
-for fact in '^Forecast .* 200 .* shop' '^Order  *anna, bert$' '^Duration .* 8m33s' '^ .* 3m43s' \
-    '^Downtime .*shop .* 3m;.* pg .* 1m40s' '^Quorum [^0-9]* anna' '^Waits .* 1m3s .* anna, bert.* pg' \
+for fact in '^Forecast .* 200 .* shop' '^Order  *anna, bert$' '^Duration .* 8m35s' '^ .* 3m43s' \
+    '^Downtime .*shop .* 3m;.* pg .* 1m40s' '^Quorum [^0-9]* anna' '^Waits .* 1m4s .* anna, bert.* pg' \
     '^Fails  *cora: .*`caucus check`' '^Risk .*`--assume typical`' '^Worst case .* pg .* east' \
     '^ .* shop .* 2m18s .* anna .* bert' '^ .* anna, bert, cora, .*east, .*west' '^Searched .*`caucus verify`' \
     '^Based on .* 2m\b.* 1m\b' '^Note  *pg: .*--recover-limit'; do

@@ -11,7 +11,7 @@
 # failback   The primary moves back by --failback-mode Immediate.
 # preferred  It moves back by a constraint, as soon as its node has lifted its ban.
 #
-# PostgreSQL's shutdown needs no pause, so the row paf lacks the cases killed and too-slow.
+# The cases killed and too-slow need a long pause. PostgreSQL needs none, and mariadb's replication is semi-synchronous.
 # shellcheck disable=SC2034,SC2154 # variables are shared with the files in databases/
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
@@ -28,7 +28,8 @@ set -euo pipefail
 row=${1-} schedule='quiet burst killed too-slow failback preferred'
 case $row in
 redis) software=redis ;;
-mysql | mariadb) software=mariadb ;;
+mysql) software=mariadb ;;
+mariadb) software=mariadb schedule='quiet burst failback preferred' ;;
 paf) software=postgres row=postgres schedule='quiet burst failback preferred' ;;
 *) fail "there is no row '$row'; see the top of this file" ;;
 esac
@@ -68,7 +69,8 @@ begin_burst() { # MEGABYTES, each of which takes the replica 4 s
     impair throttle "$replica"
     update_primary
     await 120 application_stops || give_up "the drain does not begin"
-    write_ballast "$1" >/dev/null || add_problem "the burst was not written"
+    write_ballast "$1" >/dev/null 2>&1 & # a commit that waits for the replica may lose its connection
+    started+=("$!")
 }
 
 expect_success() { # PRIMARY

@@ -240,9 +240,9 @@ static void report(struct check *check, bool final)
     for (uint32_t i = 0; i < check->drains.count; i++) {
         const struct drain_outlook *outlook = &check->drains.list[i];
         uint8_t why = outlook->verdict.why;
-        /* The rules `unmanaged` and `role-owners` have better remedies for these. */
-        bool covered =
-            why == CAU_WHY_ROLE_FIXED || outlook->verdict.service == cau_service_id(ROLE_ID);
+        /* The rules `unmanaged`, `unprotected` and `role-owners` have better remedies for these. */
+        bool covered = why == CAU_WHY_ROLE_FIXED || why == CAU_WHY_UNPROTECTED ||
+                       outlook->verdict.service == cau_service_id(ROLE_ID);
         if (outlook->final == final && !covered) {
             CAU_TEXT(limits);
             if (why == CAU_WHY_SERVICE_WOULD_STOP) {

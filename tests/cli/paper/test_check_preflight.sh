@@ -77,7 +77,7 @@ for service in db cache; do
     score $service n2 5
 done
 install -D /bin/true "$paper/n2/etc/caucus/replica-probes/cache"
-check 2
+check 2 --may-lose-writes db
 has_logged '^warning: n1: .*/etc/caucus/replica-probes/cache'
 install -D /bin/true "$paper/n1/etc/caucus/replica-probes/cache"
 risk='[^:]* db\b[^(]*('

@@ -74,6 +74,9 @@ static void a_shutdown_proves_only_the_next_primary(void)
     replace_coordinator();
     CU_ASSERT_EQUAL(see(DRAINED, successor, FOLLOWS), PROVEN);
     CU_ASSERT_EQUAL(see(DRAINED, FOLLOWS, successor), AWAITED); /* it has stalled since */
+    begin(FOLLOWS, FOLLOWS);                                    /* its node is shut down */
+    see(FOLLOWS, FOLLOWS, FOLLOWS);
+    CU_ASSERT_EQUAL(see(DOWN, successor, FOLLOWS), PROVEN);
     begin(FOLLOWS, FOLLOWS); /* the first may have restarted before its crash */
     CU_ASSERT_EQUAL(see(DOWN, successor, FOLLOWS), AWAITED);
 }
