@@ -60,8 +60,8 @@ static bool is_proven(const struct cau_succession *succession, const struct cau_
     if (copies->service->score_proves_sync) {
         return true;
     }
-    if (recorded->copy == 0) {
-        return has_only_banned_rivals(copies, number);
+    if (recorded->copy == 0) { /* a ban proves nothing here: it may be that of the last primary */
+        return false;
     }
     if (recorded->copy == number) { /* another may have been the primary between two terms */
         return succession->is_watched || copy->term == 0 || copy->term == recorded->term ||

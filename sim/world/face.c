@@ -117,6 +117,23 @@ struct sim_answer sim_world_answer(const struct sim_world *w, uint32_t node,
     return nodes(w)[node].answers[question];
 }
 
+/* The record of a shutdown is final only while the former primary's node is there to confirm it. */
+static bool has_evidence(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+
+    for (uint32_t i = 0; r->follows_shutdown && i < w->scenario->role_count; i++) {
+        const struct scenario_role *other = &w->scenario->roles[i];
+
+        if (other->service == w->scenario->roles[role].service && roles(w)[i].term == r->follows &&
+            roles(w)[i].state != SIM_ROLE_RUNNING &&
+            nodes(w)[other->node].standby != CAU_STANDBY_OURS) {
+            return false;
+        }
+    }
+    return r->follows != 0 && r->follows + 1 == r->term;
+}
+
 void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_truth *ret)
 {
     const struct role *r = &roles(w)[role];
@@ -134,7 +151,7 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .waived = r->ban == CAU_BAN_WAIVED,
                                    .needs_rebuild = r->primary_changed,
                                    .promoted_lagging = r->promoted_lagging,
-                                   .has_evidence = (r->follows != 0 && r->follows + 1 == r->term),
+                                   .has_evidence = has_evidence(w, role),
                                    .goes_home = r->go_home,
                                    .demotion = r->demotion};
 }

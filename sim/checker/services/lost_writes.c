@@ -191,6 +191,7 @@ static void check_ban_is_lifted(struct sim_checker *c, sim_nsec now)
         struct judged_copy *copy = &c->judged[s->roles[i].node].copy;
         bool is_due = role.banned && !role.needs_rebuild && role.in_sync && service.up &&
                       role.state == SIM_ROLE_RUNNING && !c->judge.happened[SIM_QUORUM_LOST] &&
+                      !c->judge.happened[SIM_FENCED] &&
                       actual_node(c->judge.world, role.node).standby == CAU_STANDBY_NO;
         copy->in_sync_since = !is_due ? 0 : copy->in_sync_since != 0 ? copy->in_sync_since : now;
         if (copy->in_sync_since != 0 &&
@@ -313,6 +314,19 @@ static void check_result(struct sim_checker *c, const struct cau_record *result)
     c->judge.writes_lost_at = is_noted ? 0 : c->judge.writes_lost_at;
 }
 
+/* A run that begins without a primary cannot know whose writes the next one must have. */
+static bool lacks_primary(const struct sim_checker *c)
+{
+    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
+        struct sim_service_truth service;
+        sim_world_service(c->judge.world, i, &service);
+        if (c->scenario->services[i].promotable && !service.up) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void lost_writes_record(struct sim_checker *c, const struct cau_record *record)
 {
     if (!c->has_replicas || run_options(c)->what_if) {
@@ -320,6 +334,7 @@ void lost_writes_record(struct sim_checker *c, const struct cau_record *record)
     }
     if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
         c->judge.run = record->run;
+        c->judge.promoted_without_evidence |= lacks_primary(c);
         check_may_begin(c);
     } else if (record->type == CAU_REC_CLUSTER_RESULT) {
         check_result(c, record);

@@ -113,6 +113,15 @@ static void a_successor_notices_what_nobody_has_seen(void)
     CU_ASSERT_EQUAL(see(LEADS(5), FOLLOWS, BANNED), AWAITED);
 }
 
+/* The banned copies may include the last primary, which an earlier run has lost. */
+static void a_run_that_begins_without_a_primary_has_no_proof(void)
+{
+    begin(FOLLOWS, FOLLOWS);
+    succession = (struct cau_succession){0};
+    CU_ASSERT_EQUAL(see(BANNED, FOLLOWS, BANNED), PROVEN);
+    CU_ASSERT_EQUAL(see(BANNED, LEADS(2), BANNED), AWAITED);
+}
+
 static void a_waiver_is_no_proof(void)
 {
     begin(SYNCHRONOUS, FOLLOWS);
@@ -151,6 +160,7 @@ static const struct unit_test tests[] = {
     {"a shutdown proves only the next primary", a_shutdown_proves_only_the_next_primary},
     {"synchronous to that very copy", replication_must_be_synchronous_to_that_very_copy},
     {"a successor notices what nobody has seen", a_successor_notices_what_nobody_has_seen},
+    {"a run that begins without a primary", a_run_that_begins_without_a_primary_has_no_proof},
     {"a waiver is no proof", a_waiver_is_no_proof},
     {"a guarantee, or the option", a_guarantee_or_the_option_needs_no_other_proof},
     {"what cannot be protected", what_cannot_be_protected_is_a_hazard},
