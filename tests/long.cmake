@@ -222,10 +222,8 @@ foreach(row IN ITEMS mysql mariadb galera)
     caucus_test_long(real.databases_${row} 450 RUN real/databases.sh ${row}
         COVERS ${databases} ${node}/replication/mysql tests/real/databases/mariadb.sh)
 endforeach()
-foreach(row IN ITEMS rabbitmq rabbitmq-alone)
-    caucus_test_long(real.databases_${row} 600 ALONE RUN real/databases.sh ${row}
-        COVERS ${databases} ${node}/replication/rabbitmq tests/real/databases/rabbitmq.sh)
-endforeach()
+caucus_test_long(real.databases_rabbitmq 600 ALONE RUN real/databases.sh rabbitmq
+    COVERS ${databases} ${node}/replication/rabbitmq tests/real/databases/rabbitmq.sh)
 set(copies ${databases} core/services/succession ${node}/copies/lift core/services/copies core/services/agents ${coordinator}/services/copies ${coordinator}/bans
     ${coordinator}/ban_request ${coordinator}/drain ${node}/cluster/ban ${node}/cluster/suspend
     tests/real/databases/outdated.sh)

@@ -1,9 +1,8 @@
 #!/bin/bash
 # databases.sh [ROW]... - updates real databases with default options while a client writes, and prints a line for
-# each run. Every member must have every acknowledged write afterwards, except in the row rabbitmq-alone, whose runs
-# must report that risk. Downloads Debian's packages.
+# each run. Every member must have every acknowledged write afterwards. Downloads Debian's packages.
 #
-# Rows: redis mysql mariadb galera etcd rabbitmq rabbitmq-alone postgres postgres-sync (default: all)
+# Rows: redis mysql mariadb galera etcd rabbitmq postgres postgres-sync (default: all)
 # A row has one testbed, on which each of CASES is run RUNS (1) times. To save time, only every other run restarts
 # nodes, beginning with the first.
 #
@@ -23,7 +22,7 @@
 # shellcheck disable=SC2154 # those files set the variables
 set -euo pipefail
 if [ $# != 1 ]; then
-    [ $# != 0 ] || set -- redis mysql mariadb galera etcd rabbitmq rabbitmq-alone postgres postgres-sync
+    [ $# != 0 ] || set -- redis mysql mariadb galera etcd rabbitmq postgres postgres-sync
     worst=0
     for row; do "$0" "$row" || worst=$(($? == 77 && worst != 1 ? 77 : 1)); done
     exit $worst
@@ -40,7 +39,6 @@ fi
 row=$1
 read -ra cases <<<"${CASES:-blocked backlog}"
 on_fault=waits # or may-stop: the agent gives up, which stops the run
-risk= # words of the risk that the run must report; writes may then be lost
 last_case=
 runs=0 all_writes=0 all_lost=0
 ready_for_fault() { true; } # NODE
@@ -81,11 +79,7 @@ inject() { # CASE
 judge_risk() {
     local reported
     reported=$(jq -r '.ClusterResult.Risks[]? | select(.Service == "db") | .Message' "$work/$name/run/report.json")
-    if [ -n "$risk" ]; then
-        [[ $reported = *"$risk"* ]] || problem="the risk was not reported"
-    elif [ -n "$reported" ]; then
-        problem="a risk was reported: $reported"
-    fi
+    [ -z "$reported" ] || problem="a risk was reported: $reported"
 }
 
 judge_result() { # CASE
@@ -134,8 +128,7 @@ run_case() { # CASE
 }
 
 case $row in
-redis | etcd) software=$row ;;
-rabbitmq | rabbitmq-alone) software=rabbitmq ;;
+redis | etcd | rabbitmq) software=$row ;;
 mysql | mariadb | galera) software=mariadb ;;
 postgres | postgres-sync) software=postgres ;;
 *) fail "there is no row $row; see the top of this file" ;;

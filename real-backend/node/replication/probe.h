@@ -32,7 +32,7 @@
 #define PROBE_STREAMING   "+" /* the name of a standby that can acknowledge commits */
 #define PROBE_NEEDED      "^" /* why this node's member cannot be spared now; it continues alike */
 #define PROBE_PEERS       "~" /* how many members this node's is in contact with, itself included */
-#define PROBE_GAP         "?" /* why some of the service's data is not measured, or not safe in a move */
+#define PROBE_GAP         "?" /* why some of the service's data is unmeasured or unsafe in a move */
 #define PROBE_JOINS       "&" /* empty: a new member here joins the others before it serves */
 #define PROBE_FOLLOWS     ">" /* this copy has all writes of the primary with that term */
 #define PROBE_TIMELINE    "@" /* the term of this node's primary, if it is PostgreSQL */

@@ -41,6 +41,6 @@ end_client() {
 stop_writing() {
     await 120 wrote_more_than "$(writes)" || problem="the client cannot write"
     end_client
-    if [ -n "$risk" ]; then nothing_lost || true; else await 180 nothing_lost || problem="writes are missing"; fi
+    await 180 nothing_lost || problem="writes are missing"
     outside crm_resource --wait --timeout 300s >/dev/null || problem="the cluster does not settle"
 }

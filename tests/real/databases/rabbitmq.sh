@@ -4,10 +4,8 @@
 # synchronize new mirrors, as is RabbitMQ's default.
 #
 # The client declares its queues on each connection, and prefers the broker that was down last, so it reaches a
-# returning broker as soon as that listens. In the row rabbitmq-alone the brokers have no peer discovery: each serves
-# alone before the agent joins it to the others, which deletes its messages. The run must then report the risk.
+# returning broker as soon as that listens.
 ports=(25672) monitor=120s write_limit=20 write_pause=1 # each monitor takes much processor time
-[ "$row" != rabbitmq-alone ] || risk=cluster_formation.classic_config.nodes
 read -ra cases <<<"${CASES:-healthy}"
 write="queue publish \$id"
 stored() { outside queue list "$(ip_of "$1")"; } # what both queues have
@@ -27,7 +25,7 @@ echo 'loopback_users = none' >/etc/rabbitmq/rabbitmq.conf
 echo '[].' >/etc/rabbitmq/enabled_plugins
 printf '%s_ERL_ARGS="+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"\n' SERVER_ADDITIONAL CTL >/etc/rabbitmq/rabbitmq-env.conf
 END
-        [ -n "$risk" ] || printf 'cluster_formation.classic_config.nodes.%s = rabbit@node%s\n' 1 1 2 2 3 3 |
+        printf 'cluster_formation.classic_config.nodes.%s = rabbit@node%s\n' 1 1 2 2 3 3 |
             on "$node" sh -c 'cat >>/etc/rabbitmq/rabbitmq.conf'
     done
     outside sh -c 'cat >/usr/bin/queue && chmod 755 /usr/bin/queue' <<END

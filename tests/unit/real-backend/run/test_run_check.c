@@ -157,7 +157,7 @@ static void test_replicas(void)
         {.resources = PROMOTABLE("Stateful", ""), .before = IN_SYNC, .found = ""},
         {.resources = PROMOTABLE("ledger", ""),
          .before = IN_SYNC,
-         .found = "unprotected: db: nothing measures its replicas* --may-lose-writes db\n"},
+         .found = "score-only: the replicas of db are not measured * acknowledged writes\n"},
         {.resources =
              PROMOTABLE("SAPHana", PAIR("instance_attributes", "p", "AUTOMATED_REGISTER", "true")),
          .before = IN_SYNC,
