@@ -1,7 +1,7 @@
 /* See pause.h. */
 #include "real-backend/node/cluster/pause.h"
 
-#define LIFETIME_MS (3 * PAUSE_RENEW_MS)
+#define LIFETIME_MS (3 * (cau_msec)PAUSE_RENEW_MS)
 #define USED        "2000-01-01 00:00:00Z" /* the end of a constraint that has been used */
 
 #define CONSTRAINTS "/cib/configuration/constraints"
