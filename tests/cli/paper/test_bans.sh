@@ -53,6 +53,7 @@ start --nodes n2 --failback-mode Immediate
 await recorded n2 ReplicaBehind
 is_placed 'db*n1' db@n2
 cib_has 'caucus-ban-[^>]* node="n2"'
+keep_score n1 150 # as under a real agent, the primary has the best score, so it stays while its address stops
 rm "$tmp/lag"
 run_exits 0
 is_placed 'db*n2'
