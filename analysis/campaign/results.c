@@ -268,6 +268,7 @@ static int take_row(struct results_file *f, struct result_cell *cell, char **ret
         cell->rows = xrealloc(cell->rows, cell->capacity * sizeof *cell->rows);
     }
     struct result_row *row = &cell->rows[cell->count++];
+    *row = (struct result_row){};
     int rc = read_whole(f, "run", f->run, &row->run, reterr_why);
     rc = rc == 0 ? read_whole(f, "weather", f->weather, &row->weather, reterr_why) : rc;
     for (size_t i = 0; rc == 0 && i < RESULT_COLUMNS; i++) {

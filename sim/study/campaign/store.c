@@ -172,6 +172,7 @@ static int read_row(struct store *store, sqlite3_stmt *select, struct result *re
                     char **reterr_why)
 {
     bool good = true;
+    *ret = (struct result){};
     for (int i = 0; i < RESULT_COLUMNS; i++) {
         int type = sqlite3_column_type(select, 2 + i);
         ret->of[i] = type == SQLITE_NULL ? RESULT_NONE : sqlite3_column_int64(select, 2 + i);
