@@ -2,9 +2,11 @@
  * refuses it, so the tables need not know which keys go together. */
 #include "tests/swarm/cluster.h"
 
+#include "core/util/alloc.h"
 #include "scenarios/format/plan.h"
 #include "tests/swarm/draft/draft.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -68,8 +70,29 @@ static bool can_run(const struct scenario *scenario, char **reterr_why)
     return true;
 }
 
+static struct scenario *capture_ordinary(uint64_t number, char **ret_text)
+{
+    char *command = xasprintf("tests/swarm/ordinary.py %" PRIu64, number), *why = NULL;
+    FILE *output = popen(
+        command, "r"); // NOLINT(cert-env33-c,bugprone-command-processor): only a number is added
+    size_t size = 0;
+    *ret_text = NULL;
+    ssize_t length = output != NULL ? getline(ret_text, &size, output) : -1;
+    struct scenario *scenario =
+        length > 0 ? scenario_read(*ret_text, (size_t)length, NULL, &why) : NULL;
+    if (output == NULL || pclose(output) != 0 || scenario == NULL) {
+        fprintf(stderr, "%s gives no scenario%s%s\n", command, why ? ": " : "", why ? why : "");
+        exit(2);
+    }
+    free(command);
+    return scenario;
+}
+
 struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
 {
+    if (number >= SWARM_FIRST_ORDINARY) {
+        return capture_ordinary(number - SWARM_FIRST_ORDINARY, ret_text);
+    }
     static const char *const failure_keys[] = {
         "\"migration_threshold\":1,", "\"migration_threshold\":2,", "\"failure_timeout\":\"3m\",",
         "\"migration_threshold\":1,\"failure_timeout\":\"20m\",", ""};

@@ -7,8 +7,11 @@
 #define SWARM_LATER_RUNS 3 /* after a bad update, in some clusters */
 #define SWARM_NODES_MAX  8u
 
-/* Clusters from this number on are Patroni's. tests/fresh.sh draws smaller numbers. */
-#define SWARM_FIRST_PATRONI UINT64_C(1000000000000000)
+/* Clusters from the first number on are Patroni's. From the second on, they are those of
+ * ordinary.py, which needs Pacemaker's scheduler and the top of the checkout as the working
+ * directory. */
+#define SWARM_FIRST_PATRONI  UINT64_C(1000000000000000)
+#define SWARM_FIRST_ORDINARY UINT64_C(2000000000000000)
 
 /* The same one for the same number. It has no requests or faults but what its policy needs. */
 struct scenario *swarm_cluster(uint64_t number);

@@ -54,7 +54,7 @@ static sim_nsec draw_time(const struct moments *moments, uint32_t index, struct 
     }
 }
 
-static bool is_possible(const struct scenario *cluster, uint32_t kind)
+bool placement_is_possible(const struct scenario *cluster, uint32_t kind)
 {
     if (kind >= SCENARIO_FAULT_KINDS) {
         return true;
@@ -87,7 +87,7 @@ static uint32_t draw_kind(const struct scenario *cluster, struct dice *dice)
     do {
         kind = chance(dice, 35) ? frequent[roll(dice) % (sizeof frequent / sizeof frequent[0])]
                                 : draw_other_kind(dice);
-    } while (!is_possible(cluster, kind));
+    } while (!placement_is_possible(cluster, kind));
     return kind;
 }
 
@@ -121,7 +121,7 @@ static void draw_nodes(struct placed *p, const struct scenario *cluster,
     }
 }
 
-static uint8_t draw_successor(uint32_t kind, struct dice *dice)
+uint8_t placement_draw_successor(uint32_t kind, struct dice *dice)
 {
     if (kind == PLACED_RIVAL) {
         return (uint8_t)between(dice, SUCCESSOR_AT_ONCE, SUCCESSOR_RECOVERY);
@@ -141,6 +141,14 @@ static bool has_follower(const struct scenario *cluster, uint32_t service)
         any_follows |= cluster->roles[i].with_promoted;
     }
     return has_primary && any_follows;
+}
+
+void placement_keep_database(struct placed *p, const struct scenario *cluster)
+{
+    if ((p->kind == FAULT_ADD_RESOURCE || p->kind == FAULT_DELETE_RESOURCE) &&
+        has_follower(cluster, p->service)) {
+        p->kind = FAULT_BAN;
+    }
 }
 
 /* Turns some faults into one that affects a service, mostly one on the fault's node. The dice are a
@@ -171,11 +179,7 @@ static void draw_service_fault(struct placed *p, const struct scenario *cluster,
     if (follows_failure && chance(&dice, 60)) {
         p->service = previous->service;
     }
-    /* Nobody removes a database and leaves its address, which could then never run. */
-    if ((p->kind == FAULT_ADD_RESOURCE || p->kind == FAULT_DELETE_RESOURCE) &&
-        has_follower(cluster, p->service)) {
-        p->kind = FAULT_BAN;
-    }
+    placement_keep_database(p, cluster);
 }
 
 /* Turns some faults into failing migrations, in clusters that have any. The dice are a copy. */
@@ -194,7 +198,7 @@ static void draw_migration_fault(struct placed *p, const struct scenario *cluste
     }
 }
 
-static bool has_replicas(const struct scenario *cluster)
+bool placement_has_replicas(const struct scenario *cluster)
 {
     for (uint32_t i = 0; i < cluster->service_count; i++) {
         if (cluster->services[i].promotable) {
@@ -212,7 +216,7 @@ static void draw_recovery_fault(struct placed *p, const struct scenario *cluster
     if (cluster->role_count > 0 && chance(&dice, 8)) {
         p->kind = chance(&dice, 65) ? FAULT_FAILED_STOP : FAULT_FAILED_START;
         p->any_service = chance(&dice, 40);
-    } else if (has_replicas(cluster) && chance(&dice, 15)) {
+    } else if (placement_has_replicas(cluster) && chance(&dice, 15)) {
         p->kind = chance(&dice, 50) ? FAULT_FAILED_PROMOTION : FAULT_FAILED_DEMOTION;
         p->any_service = true;
     }
@@ -276,7 +280,7 @@ void placement_add(struct placement *placement, const struct scenario *cluster,
     if (p->kind == FAULT_COORDINATOR_DEATH && chance(dice, 40)) {
         p->part = (uint8_t)between(dice, 0, CAU_TURN_WHOLE - 1);
     }
-    p->successor = draw_successor(p->kind, dice);
+    p->successor = placement_draw_successor(p->kind, dice);
     p->skew = chance(dice, 15) ? up_to(dice, 50 * SECOND) - 25 * SECOND : 0;
     p->repeats = p->kind == FAULT_CRASH && p->lasts != SIM_NEVER && chance(dice, 5);
     if (p->kind < SCENARIO_FAULT_KINDS && p->kind != FAULT_COORDINATOR_DEATH && !p->repeats) {

@@ -54,6 +54,13 @@ struct placement {
 void placement_add(struct placement *placement, const struct scenario *cluster,
                    const struct moments *moments, struct dice *dice);
 
+bool placement_is_possible(const struct scenario *cluster, uint32_t kind);
+bool placement_has_replicas(const struct scenario *cluster);
+uint8_t placement_draw_successor(uint32_t kind, struct dice *dice);
+
+/* Turns the removal of a database into a ban, because its address could never run without it. */
+void placement_keep_database(struct placed *p, const struct scenario *cluster);
+
 /* A cluster with a placement in it. It borrows from both, and needs no freeing. */
 struct disturbed {
     struct scenario scenario;

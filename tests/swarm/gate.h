@@ -1,30 +1,20 @@
-/* Decides whether a series of the swarm passes.
- *
- * One finding about harm fails it (HARM in sim/checker/rules.def), and so does a crash. The other
- * rules share a ceiling, because new clusters keep finding rare gaps in the model and the checker.
- * The ceiling counts clusters, since an odd one may break a rule in all its runs. */
+/* The swarm's part of the release gate. Its seeds are fixed, so it gives the same answer each time.
+ */
 #ifndef TESTS_SWARM_GATE_H
 #define TESTS_SWARM_GATE_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "tests/swarm/series.h"
 
-/* The findings of one series. It starts as all zero. */
-struct gate {
-    uint64_t harmful_runs;
-    uint64_t other_clusters;
-    uint64_t last_cluster; /* of those */
-};
+/* The gate begins with these clusters. swarm.mutants shows that they catch each planted fault. */
+#define GATE_CLUSTERS 5000u
+#define GATE_RUNS     10u
 
-bool gate_is_harm(const char *finding);
+/* Runs the fixed seeds, the stored findings, and every single fault on the cluster of each. Prints
+ * a table, and returns the number of failures. */
+uint64_t gate_run(const struct open_findings *open);
 
-/* Counts a finding. Those of one cluster must follow each other. */
-void gate_add(struct gate *gate, uint64_t cluster, const char *finding);
-
-/* Returns how many clusters of a series may have findings other than harm. Code that has five of
- * them in a million runs exceeds that number in under one series of twenty. */
-uint64_t gate_ceiling(uint64_t runs);
-
-bool gate_passes(const struct gate *gate, uint64_t runs);
+/* Replays the stored findings, and returns the number of failures. A scenario must break no rule,
+ * unless it is open. Then it must still break the rule that is listed. */
+uint64_t gate_replay_findings(const struct open_findings *open);
 
 #endif

@@ -35,6 +35,15 @@ void promises_note_run(struct option_coverage *coverage, const struct scenario *
     }
 }
 
+void promises_add(struct option_coverage *sum, const struct option_coverage *more)
+{
+    for (size_t i = 0; i < cau_option_count; i++) {
+        for (unsigned rule = 0; rule < SIM_RULES; rule++) {
+            sum->judged[i][rule] |= more->judged[i][rule];
+        }
+    }
+}
+
 static unsigned check_promise(const struct promise *promise, const bool *judged)
 {
     unsigned gaps = 0;

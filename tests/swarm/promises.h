@@ -12,6 +12,8 @@ struct option_coverage {
 void promises_note_run(struct option_coverage *coverage, const struct scenario *scenario,
                        const struct sim_checker_counts *counts);
 
+void promises_add(struct option_coverage *sum, const struct option_coverage *more);
+
 /* Prints the gaps, and returns their number. Reads files relative to the top of the checkout. */
 unsigned promises_check(const struct option_coverage *coverage);
 

@@ -6,6 +6,7 @@
 #include "tests/swarm/last_screen.h"
 #include "tests/swarm/no_harm.h"
 #include "tests/swarm/parallel.h"
+#include "tests/swarm/single_faults.h"
 
 #include <ctype.h>
 #include <glob.h>
@@ -264,30 +265,42 @@ static void compare_parallel(struct cursor *cursor, const struct scenario *scena
     }
 }
 
+/* Places the faults of the current run. Returns false if a file's cluster has no further one. */
+static bool place_faults(struct cursor *cursor, const struct swarm *swarm,
+                         const struct scenario *cluster)
+{
+    struct placement *placement = &cursor->result.last;
+    if (cursor->run == 0) {
+        placement->count = 0;
+        return true;
+    }
+    if (swarm->path != NULL) {
+        return single_fault_find(cluster, &cursor->plain, cursor->run - 1, placement);
+    }
+    struct dice dice = {.state = cursor->cluster * 0x9FB21C651E98DF25u + cursor->run};
+    dice.state = roll(&dice);
+    placement->count = (cursor->run - 1) % SWARM_FAULTS_MAX;
+    placement_add(placement, cluster, placement->count == 0 ? &cursor->plain : &cursor->latest,
+                  &dice);
+    return true;
+}
+
+static struct scenario *load_cluster(const char *path, uint64_t number)
+{
+    return path != NULL ? single_fault_read_cluster(path) : swarm_cluster(number);
+}
+
 static void play_seed(struct cursor *cursor, const struct swarm *swarm,
                       const struct scenario *cluster)
 {
-    struct placement *placement = &cursor->result.last;
-    struct dice dice = {.state = cursor->cluster * 0x9FB21C651E98DF25u + cursor->run};
     struct disturbed disturbed;
-    dice.state = roll(&dice);
-    placement->count = cursor->run == 0 ? 0 : (cursor->run - 1) % SWARM_FAULTS_MAX;
-    if (cursor->run > 0) {
-        placement_add(placement, cluster, placement->count == 0 ? &cursor->plain : &cursor->latest,
-                      &dice);
-    }
-    placement_apply(placement, cluster, &disturbed);
+    placement_apply(&cursor->result.last, cluster, &disturbed);
     /* Only the heap engine can continue a simulation that has ended. */
     bool follows_up = !swarm->skips_follow_up && swarm->engine == ENGINE_HEAP;
     play(cursor, &disturbed.scenario, swarm->engine, swarm->decider, follows_up);
     if (follows_up && cursor->run == 0) {
         compare_parallel(cursor, cluster, swarm->decider);
     }
-}
-
-static bool is_over(const struct cursor *cursor, const struct swarm *swarm)
-{
-    return cursor->cluster - swarm->first >= swarm->clusters;
 }
 
 static void advance(struct cursor *cursor, const struct swarm *swarm)
@@ -304,22 +317,28 @@ static void advance(struct cursor *cursor, const struct swarm *swarm)
     }
 }
 
-/* The child: until the end, or a finding. SimGrid can make only one run in a process. */
+struct job {
+    const struct swarm *swarm;
+    const struct scenario *cluster;
+};
+
+/* The child: until the cluster's last run, or a finding. SimGrid can make only one run in a
+ * process.
+ */
 static void work(struct cursor *cursor, const void *arg)
 {
-    const struct swarm *swarm = arg;
-    bool more = true;
-    while (more && !is_over(cursor, swarm)) {
-        struct scenario *cluster = swarm_cluster(cursor->cluster);
-        do {
-            play_seed(cursor, swarm, cluster);
-            more = cursor->finding[0] == '\0' && swarm->engine == ENGINE_HEAP;
-            if (cursor->finding[0] == '\0') {
-                advance(cursor, swarm);
-            }
-        } while (more && cursor->run > 0);
-        scenario_free(cluster);
-    }
+    const struct job *job = arg;
+    do {
+        if (!place_faults(cursor, job->swarm, job->cluster)) {
+            cursor->cluster++;
+            return;
+        }
+        play_seed(cursor, job->swarm, job->cluster);
+        if (cursor->finding[0] != '\0') {
+            return;
+        }
+        advance(cursor, job->swarm);
+    } while (cursor->run > 0 && job->swarm->engine == ENGINE_HEAP);
 }
 
 /* If the child dies, the finding is the last line that it wrote, such as an assertion's. */
@@ -367,28 +386,35 @@ void swarm_run(const struct swarm *swarm, struct swarm_result *ret)
     struct cursor *cursor = cursor_new();
     bool more = true;
     cursor->cluster = swarm->first;
-    while (more && !is_over(cursor, swarm)) {
-        in_child(cursor, work, swarm);
-        if (cursor->finding[0] != '\0') {
-            cursor->result.broken++;
-            more = swarm->found == NULL ||
-                   swarm->found(swarm->ctx, cursor->cluster, cursor->run, cursor->finding);
-            advance(cursor, swarm);
+    while (more && cursor->cluster - swarm->first < swarm->clusters) {
+        const uint64_t number = cursor->cluster;
+        struct scenario *cluster = load_cluster(swarm->path, number);
+        while (more && cursor->cluster == number) {
+            in_child(cursor, work, &(struct job){swarm, cluster});
+            if (cursor->finding[0] != '\0') {
+                cursor->result.broken++;
+                more = swarm->found == NULL ||
+                       swarm->found(swarm->ctx, number, cursor->run, cursor->finding);
+                advance(cursor, swarm);
+            }
         }
+        scenario_free(cluster);
     }
     *ret = cursor->result;
     munmap(cursor, sizeof *cursor);
 }
 
-char *swarm_scenario(uint64_t cluster, uint32_t run, const struct cau_decider_ops *decider)
+char *swarm_scenario(const char *path, uint64_t cluster, uint32_t run,
+                     const struct cau_decider_ops *decider)
 {
     const struct swarm swarm = {.first = cluster,
                                 .clusters = 1,
                                 .first_run = run,
                                 .runs = run + 1,
+                                .path = path,
                                 .engine = ENGINE_HEAP,
                                 .decider = decider};
-    struct scenario *plain = swarm_cluster(cluster);
+    struct scenario *plain = load_cluster(path, cluster);
     struct swarm_result result;
     struct disturbed disturbed;
     swarm_run(&swarm, &result);

@@ -16,6 +16,9 @@
 struct swarm {
     uint64_t first, clusters;
     uint32_t first_run, runs; /* of each cluster; those before first_run only where needed */
+    /* A scenario file, or NULL. Its cluster replaces the random one, and the runs from 1 on have
+     * the faults of single_faults.h. They end with the last of those, or at `runs`. */
+    const char *path;
     enum engine_id engine;
     const struct cau_decider_ops *decider; /* NULL: the core */
     bool skips_follow_up;                  /* and the comparison with a parallel run: L9 and L10 */
@@ -40,8 +43,9 @@ void swarm_run(const struct swarm *swarm, struct swarm_result *ret);
 /* Writes the checker's first violation, and its first one about harm if that is another. */
 void swarm_describe(const struct sim_checker *checker, char ret[SWARM_FINDING_MAX]);
 
-/* The scenario of a seed as JSON; malloc'd. */
-char *swarm_scenario(uint64_t cluster, uint32_t run, const struct cau_decider_ops *decider);
+/* The scenario of a seed as JSON; malloc'd. `path` is as in struct swarm. */
+char *swarm_scenario(const char *path, uint64_t cluster, uint32_t run,
+                     const struct cau_decider_ops *decider);
 
 /* Runs a scenario in a child process. Returns whether it broke something, and what in `ret`. */
 bool swarm_try(const char *text, const struct cau_decider_ops *decider,

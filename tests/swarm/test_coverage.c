@@ -162,7 +162,7 @@ static void outlives_an_assertion_and_writes_its_seed(void)
     expect(strstr(first.finding, "a planted assertion") != NULL, "it is reported as",
            first.finding);
 
-    char *text = swarm_scenario(first.cluster, first.run, &decider);
+    char *text = swarm_scenario(NULL, first.cluster, first.run, &decider);
     char *small = swarm_shrink(text, &decider);
     swarm_try(small, &decider, finding);
     expect(strcmp(finding, first.finding) == 0, "the written seed gives", finding);

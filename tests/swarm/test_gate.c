@@ -1,13 +1,12 @@
-/* The gate fails for each fault that is planted in the core and does harm. Other findings fail it
- * only beyond their ceiling. */
+/* The gate fails on exactly the findings that open.txt lacks, and its answer can be repeated. */
+#include "core/util/jobs.h"
 #include "tests/swarm/gate.h"
 #include "tests/swarm/mutants.h"
-#include "tests/swarm/swarm.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-
-#define GATE_RUNS 404000u /* of swarm.swarm_fresh */
+#include <unistd.h>
 
 static unsigned failures;
 
@@ -17,59 +16,79 @@ static void expect(bool holds, const char *what)
     failures += !holds;
 }
 
-static bool add_until_harm(void *ctx, uint64_t cluster, uint32_t run, const char *finding)
+static bool read_list(const char *text, struct open_findings *ret)
 {
-    struct gate *gate = ctx;
-    (void)run;
-    gate_add(gate, cluster, finding);
-    if (gate->harmful_runs > 0) {
-        puts(finding);
+    FILE *file = tmpfile();
+    char path[32];
+    if (file == nullptr || fputs(text, file) < 0 || fflush(file) != 0) {
+        abort();
     }
-    return gate->harmful_runs == 0;
+    snprintf(path, sizeof path, "/dev/fd/%d", fileno(file));
+    bool is_valid = open_findings_read(path, ret);
+    fclose(file);
+    return is_valid;
 }
 
-static bool fails_for_harm(const char *name)
+static void expect_refusal(const char *text, const char *what)
 {
-    struct gate gate = {0};
-    for (size_t i = 0; i < mutant_count; i++) {
-        if (strcmp(mutants[i].name, name) != 0) {
-            continue;
-        }
-        const struct cau_decider_ops decider = mutant_decider(&mutants[i]);
-        const struct swarm swarm = {.clusters = 2000,
-                                    .runs = 4,
-                                    .engine = ENGINE_HEAP,
-                                    .decider = &decider,
-                                    .skips_follow_up = true,
-                                    .found = add_until_harm,
-                                    .ctx = &gate};
-        struct swarm_result result;
-        swarm_run(&swarm, &result);
-    }
-    return gate.harmful_runs > 0 && !gate_passes(&gate, GATE_RUNS);
+    struct open_findings open;
+    expect(!read_list(text, &open), what);
+    free(open.list);
 }
 
-static void check_ceiling(void)
+static void check_list(void)
 {
-    struct gate gate = {0};
-    expect(gate_ceiling(10000) == 0 && gate_ceiling(GATE_RUNS) == 5 && gate_ceiling(1000000) == 9,
-           "the ceiling is the 95th percentile");
-    for (uint64_t run = 0; run < 50; run++) {
-        gate_add(&gate, run / 10, "at 1.000 s: S20: the run waits for more windows");
+    struct open_findings open;
+    expect(read_list("# comment\n\n7.1 S20 core Why.\n7.1+30 S2 checker Why.\n", &open),
+           "a list is read");
+    expect(open_findings_cover(&open, 7, "at 1.000 s: S20: the run waits"), "a listed rule passes");
+    expect(open_findings_cover(&open, 7, "at 1.000 s: S20: a; at 2.000 s: S2: b"), "so do two");
+    expect(!open_findings_cover(&open, 8, "at 1.000 s: S20: the run waits"),
+           "it fails on another cluster");
+    expect(!open_findings_cover(&open, 7, "at 1.000 s: S21: a"), "another rule fails");
+    expect(!open_findings_cover(&open, 7, "at 1.000 s: S20: a; at 2 s, S93: b"),
+           "a listed rule hides no harm");
+    expect(!open_findings_cover(&open, 7, "wait status 6: S20: Assertion failed"), "a crash fails");
+    free(open.list);
+    expect_refusal("7.1 S2 core Why.\n", "a fault of the core about harm cannot be listed");
+    expect_refusal("7.1 S2 Core Why.\n", "nor under another name");
+    expect_refusal("7.1 S20 core\n", "an entry needs its cause");
+}
+
+static void check_planted_fault(void)
+{
+    const struct mutant *mutant = mutants;
+    while (strcmp(mutant->name, "no quorum guard") != 0) {
+        mutant++;
     }
-    expect(gate_passes(&gate, GATE_RUNS), "five clusters with other findings pass");
-    gate_add(&gate, 5, "L9: after the repair, a run exits with 1");
-    expect(!gate_passes(&gate, GATE_RUNS), "a sixth fails");
-    expect(gate_is_harm("wait status 6: Assertion failed"), "a crash counts as harm");
+    const struct cau_decider_ops decider = mutant_decider(mutant);
+    const struct series series = {"no quorum guard", 60, GATE_RUNS, .decider = &decider};
+    struct series_result one, three;
+    cau_jobs_set(1);
+    series_run(&series, &(struct open_findings){}, &one);
+    cau_jobs_set(3);
+    series_run(&series, &(struct open_findings){}, &three);
+    expect(one.harmful > 0, "a series fails for a planted fault");
+    expect(one.runs == 60 * GATE_RUNS && one.runs == three.runs && one.unknown == three.unknown &&
+               memcmp(&one.counts, &three.counts, sizeof one.counts) == 0,
+           "its answer does not depend on the number of processes");
+}
+
+static void check_single_faults(void)
+{
+    const struct swarm swarm = {
+        .clusters = 1, .runs = UINT32_MAX, .path = FINDINGS_FOLDER "273267653.47.json"};
+    struct swarm_result result;
+    swarm_run(&swarm, &result);
+    expect(result.faults[FAULT_CRASH] > 50 && result.faults[FAULT_COORDINATOR_DEATH] > 10 &&
+               result.faults[FAULT_FAILED_PROMOTION] > 0 && result.broken == 0,
+           "the cluster of a fixed finding withstands every single fault");
 }
 
 int main(void)
 {
-    static const char *const faults[] = {"no quorum guard", "takes the last spare",
-                                         "installs suspects", "blind to old kernels"};
-    for (size_t i = 0; i < sizeof faults / sizeof *faults; i++) {
-        expect(fails_for_harm(faults[i]), faults[i]);
-    }
-    check_ceiling();
+    check_list();
+    check_planted_fault();
+    check_single_faults();
     return failures > 0;
 }

@@ -1,122 +1,93 @@
 /* The swarm: random clusters, policies and faults, with each run held to every invariant.
  *
- *     swarm.swarm                    the everyday clusters; with CAUCUS_LONG=1 2,000 clusters with
- *                                    202 runs each, and more while an exemption is unused
+ *     swarm.swarm                    a few clusters of each kind, on each engine
+ *     swarm.swarm gate               the release gate: see gate.h
+ *     swarm.swarm search MINUTES     clusters that follow from the clock, for about so long
  *     swarm.swarm FIRST..LAST [RUNS] these clusters, with RUNS runs each (202)
- *     swarm.swarm CLUSTER.RUN        prints that seed as a scenario file, made as small as its
- *                                    violation allows, and the violation on standard error
+ *     swarm.swarm FILE.json...       every single fault on the cluster of each scenario
+ *     swarm.swarm SEED               prints a run as a scenario file, made as small as its
+ * violation allows, and the violation on standard error. SEED is CLUSTER.RUN or FILE.json+RUN, as a
+ * series prints it.
  *
- * Clusters from 1000000000000000 on are Patroni's.
- *
- * A series prints how often each rule was judged and each exemption used. It fails as gate.h says,
- * or if a rule was never judged or a known limit exceeds its ceiling; the long one also fails if an
- * exemption was never used. Without arguments, each option must also have met its invariants in
- * promises.def. */
-#include "tests/swarm/cluster.h"
+ * cluster.h says which numbers stand for which kind of cluster. A series fails on any finding that
+ * findings/open.txt lacks, and a search only on one about harm. Without arguments, each rule must
+ * also have been judged, and each option must have met its invariants in promises.def. */
+#include "core/util/alloc.h"
 #include "tests/swarm/gate.h"
 #include "tests/swarm/shrink.h"
-#include "tests/swarm/swarm.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define LONG_RUNS     202u
-#define LONG_CLUSTERS 2000u
+static struct open_findings open_findings;
 
-static struct sim_checker_counts counts; /* of all series */
-static struct option_coverage options;   /* of the latest */
-
-static bool print_finding(void *ctx, uint64_t cluster, uint32_t run, const char *finding)
+/* Returns the number of failures. */
+static uint64_t run_everyday(void)
 {
-    gate_add(ctx, cluster, finding);
-    printf("seed %" PRIu64 ".%u%s: %s\n", cluster, run, gate_is_harm(finding) ? " (harm)" : "",
-           finding);
-    return true;
-}
-
-/* Returns whether the series has failed the gate. */
-static bool run_series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs,
-                       struct swarm_result *ret)
-{
-    struct gate gate = {0};
-    const struct swarm swarm = {.first = first,
-                                .clusters = clusters,
-                                .runs = runs,
-                                .engine = engine,
-                                .found = print_finding,
-                                .ctx = &gate};
-    swarm_run(&swarm, ret);
-    bool fails = !gate_passes(&gate, ret->runs);
-    printf("%s%s: clusters %" PRIu64 "..%" PRIu64 ", %" PRIu64 " runs, %" PRIu64
-           " with harm; clusters with other findings: %" PRIu64 ", ceiling %" PRIu64 "\n",
-           fails ? "FAILED: " : "", engine_name(engine), first, first + clusters - 1, ret->runs,
-           gate.harmful_runs, gate.other_clusters, gate_ceiling(ret->runs));
-    counts_add(&counts, &ret->counts);
-    options = ret->options;
-    return fails;
-}
-
-/* Returns the number of failures. The ceilings of the known limits do not apply under
- * tests/fresh.sh: all runs of an odd cluster meet its limit, so a few of them exceed a ceiling. */
-static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs)
-{
-    struct swarm_result result;
-    uint64_t failures = run_series(engine, first, clusters, runs, &result);
-    if (getenv("CAUCUS_FRESH") != NULL) {
-        return failures;
+    static const struct series everyday[] = {
+        {"Pacemaker", 480, 10, .first = 0},
+        {"Patroni", 200, 10, .first = SWARM_FIRST_PATRONI},
+        {"ordinary clusters", 4, 100, .first = SWARM_FIRST_ORDINARY},
+#if CAUCUS_WITH_SIMGRID
+        {"Pacemaker, on SimGrid", 40, 7, .engine = ENGINE_SIMGRID},
+#endif
+    };
+    struct sim_checker_counts counts = {};
+    struct series_result result;
+    uint64_t failures = 0;
+#if CAUCUS_WITH_SIMGRID
+    sim_simgrid_preload();
+#endif
+    for (const struct series *series = everyday; series < everyday + ARRAY_SIZE(everyday);
+         series++) {
+        series_run(series, &open_findings, &result);
+        counts_add(&counts, &result.counts);
+        failures += result.unknown + (series == everyday ? promises_check(&result.options) : 0);
     }
-    return failures + counts_check_ceilings(&result.counts, result.runs, runs);
+    failures += swarm_count_files("scenarios/cases/*.json", &counts);
+    counts_print(&counts);
+    return failures + counts_check_rules(&counts, false);
 }
 
-/* Continues the long series until every exemption is used. Returns the number of failures. */
-static uint64_t search_unused_exemptions(void)
+/* Gives each kind of cluster its share of the time. Returns the number of runs with harm. */
+static uint64_t search(uint64_t minutes)
 {
-    uint64_t broken = 0, next = LONG_CLUSTERS;
-    struct swarm_result result;
-    for (unsigned i = EXEMPT_NONE + 1; i < SIM_EXEMPTIONS; i++) {
-        for (; counts.used[i] == 0 && next < 10000; next += 100) {
-            broken += run_series(ENGINE_HEAP, next, 100, LONG_RUNS, &result);
-        }
+    static const struct {
+        struct series series;
+        unsigned percent;
+    } kinds[] = {{{"ordinary clusters", UINT32_MAX, 400, .first = SWARM_FIRST_ORDINARY}, 30},
+                 {{"Pacemaker", UINT32_MAX, 25, .first = 0}, 50},
+                 {{"Patroni", UINT32_MAX, 25, .first = SWARM_FIRST_PATRONI}, 20}};
+    struct series_result result;
+    uint64_t harmful = 0;
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+        struct series series = kinds[i].series;
+        time_t now = time(nullptr);
+        series.first += (uint64_t)now * 100'000; /* more clusters than a second can try */
+        series.deadline = now + (time_t)(minutes * 60 * kinds[i].percent / 100);
+        series_run(&series, &open_findings, &result);
+        harmful += result.harmful;
     }
-    return broken;
+    return harmful;
 }
 
-/* Clusters that once broke a rule. Stored scenarios would miss L9, L10 and the last screen. The
- * ceilings of the known limits are rates, which say nothing about one cluster. */
-static uint64_t repeat_findings(void)
+static uint64_t run_series(const struct series *series)
 {
-    static const uint64_t clusters[] = {
-        81006342, 82002506, 83002207, 87000632, 87001785, 87007566, 88000949, 88001508,
-        88001525, 89000237, 89001723, 89002323, 90000622, 90005295, 90009660, 90016529,
-        90016929, 90017295, 90019226, 92003399, 79000607, 79002006, 511257,   9731738,
-        9742278,  9750034,  9752358,  9752731,  9762454,  9753263,  9900204,  9901786,
-        9912998,  9930079,  9930408,  9930850,  9930359,  9942223,  9950431,  9960170};
-    static const uint64_t of_long_series[] = {
-        22,   111,  375,  745,  815,       863,       1023,         1311,      1351,
-        1631, 2951, 3460, 4007, 4565,      4717,      5087,         1094,      1201,
-        1868, 3367, 3455, 3528, 4592,      4791,      4828,         5831,      5887,
-        7007, 7687, 9107, 9459, 9788,      320136,    734537273343, 5399,      5919,
-        6111, 6249, 7727, 7764, 7841,      8750,      9759,         4900,      422988715151,
-        110,  1005, 1136, 1606, 1819,      4729,      6022,         6886,      639,
-        5333, 5591, 6655, 5415, 350974164, 350974331, 350974783,    350975412, 261013807};
-    uint64_t broken = 0;
-    struct swarm_result result;
-    for (size_t i = 0; i < sizeof clusters / sizeof *clusters; i++) {
-        broken += run_series(ENGINE_HEAP, clusters[i], 1, 25, &result);
+    struct series_result result;
+    series_run(series, &open_findings, &result);
+    if (series->paths == nullptr) {
+        counts_print(&result.counts);
     }
-    for (size_t i = 0; i < sizeof of_long_series / sizeof *of_long_series; i++) {
-        broken += run_series(ENGINE_HEAP, of_long_series[i], 1, LONG_RUNS, &result);
-    }
-    return broken;
+    return result.unknown;
 }
 
-static int print_seed(uint64_t cluster, uint32_t run)
+static int print_seed(const char *path, uint64_t cluster, uint32_t run)
 {
-    char finding[SWARM_FINDING_MAX], *text = swarm_scenario(cluster, run, NULL);
-    char *small = swarm_shrink(text, NULL);
-    bool broken = swarm_try(small, NULL, finding);
+    char finding[SWARM_FINDING_MAX], *text = swarm_scenario(path, cluster, run, nullptr);
+    char *small = swarm_shrink(text, nullptr);
+    bool broken = swarm_try(small, nullptr, finding);
     puts(small);
     fprintf(stderr, "%s\n", broken ? finding : "no violation");
     free(small);
@@ -138,50 +109,57 @@ static bool read_number(const char **text, const char *stop, uint64_t *ret)
     return true;
 }
 
-static int run_arguments(int argc, char **argv)
+static bool read_count(const char *text, uint64_t *ret)
 {
-    const char *range = argv[1], *seed = argv[1], *count = argv[2];
-    uint64_t first, last, runs = LONG_RUNS;
-    if (argc <= 3 && read_number(&range, "..", &first) && read_number(&range, "", &last) &&
-        (argc == 2 || read_number(&count, "", &runs)) && first <= last && runs > 0 &&
-        runs < INT32_MAX) {
-        uint64_t broken = series(ENGINE_HEAP, first, last - first + 1, (uint32_t)runs);
-        counts_print(&counts);
-        return counts_check_rules(&counts, first >= SWARM_FIRST_PATRONI) > 0 || broken > 0;
+    return read_number(&text, "", ret) && *ret < INT32_MAX;
+}
+
+static int conclude(uint64_t failures)
+{
+    if (failures > 0) {
+        puts("FAILED. `swarm.swarm SEED >FILE` writes a seed as a scenario.");
     }
-    if (argc == 2 && read_number(&seed, ".", &first) && read_number(&seed, "", &runs) &&
-        runs < INT32_MAX) {
-        return print_seed(first, (uint32_t)runs);
-    }
-    fprintf(stderr, "usage: %s [FIRST..LAST [RUNS] | CLUSTER.RUN]\n", argv[0]);
-    return 64;
+    return failures > 0;
 }
 
 int main(int argc, char **argv)
 {
-    setvbuf(stdout, NULL, _IOLBF, 0); /* so that the log of a long series shows findings at once */
-    if (argc > 1) {
-        return run_arguments(argc, argv);
+    const char *range = argv[1], *seed = argv[1];
+    char *suffix = argc > 1 ? strstr(argv[1], ".json") : nullptr;
+    uint64_t first, last, count = 202;
+    if (argc == 2 && suffix != nullptr && suffix[5] == '+' && read_count(suffix + 6, &count)) {
+        suffix[5] = '\0';
+        return print_seed(argv[1], 0, (uint32_t)count);
     }
-    bool is_long = getenv("CAUCUS_LONG") != NULL;
-    uint64_t broken = is_long ? series(ENGINE_HEAP, 0, LONG_CLUSTERS, LONG_RUNS)
-                              : series(ENGINE_HEAP, 0, 480, 10);
-    unsigned gaps = promises_check(&options);
-    broken += is_long ? series(ENGINE_HEAP, SWARM_FIRST_PATRONI, 500, LONG_RUNS)
-                      : series(ENGINE_HEAP, SWARM_FIRST_PATRONI, 200, 10);
-    broken += repeat_findings();
-#if CAUCUS_WITH_SIMGRID
-    sim_simgrid_preload();
-    broken += series(ENGINE_SIMGRID, 0, is_long ? 2000 : 40, 7);
-#endif
-    if (broken > 0) {
-        printf("`%s CLUSTER.RUN > FILE` writes a seed as a scenario\n", argv[0]);
+    if (argc == 2 && read_number(&seed, ".", &first) && read_count(seed, &count)) {
+        return print_seed(nullptr, first, (uint32_t)count);
     }
-    gaps += counts_check_rules(&counts, false);
-    /* Some exemptions are needed once in a million runs. The regression cases keep such runs. */
-    broken += swarm_count_files("scenarios/cases/*.json", &counts);
-    broken += is_long ? search_unused_exemptions() : 0;
-    counts_print(&counts);
-    gaps += is_long ? counts_check_exemptions(&counts) : 0;
-    return broken > 0 || gaps > 0;
+    bool is_gate = argc == 2 && strcmp(argv[1], "gate") == 0;
+    bool is_search = argc == 3 && strcmp(argv[1], "search") == 0 && read_count(argv[2], &count);
+    bool is_range = (argc == 2 || argc == 3) && read_number(&range, "..", &first) &&
+                    read_number(&range, "", &last) && first <= last && last - first < INT32_MAX &&
+                    (argc == 2 || read_count(argv[2], &count)) && count > 0;
+    if (argc > 1 && !is_gate && !is_search && !is_range && suffix == nullptr) {
+        fprintf(stderr,
+                "usage: %s [gate | search MINUTES | FIRST..LAST [RUNS] | FILE.json... | SEED]\n",
+                argv[0]);
+        return 64;
+    }
+    setvbuf(stdout, nullptr, _IOLBF, 0); /* so that the log of a search shows findings at once */
+    if (!open_findings_read(FINDINGS_FOLDER "open.txt", &open_findings)) {
+        return 1;
+    }
+    series_print_heading();
+    if (argc == 1 || is_gate) {
+        return conclude(is_gate ? gate_run(&open_findings) : run_everyday());
+    }
+    if (is_search) {
+        return conclude(search(count));
+    }
+    if (is_range) {
+        return conclude(run_series(&(struct series){argv[1], (uint32_t)(last - first + 1),
+                                                    (uint32_t)count, .first = first}));
+    }
+    return conclude(
+        run_series(&(struct series){"single faults", (uint32_t)argc - 1, .paths = argv + 1}));
 }
