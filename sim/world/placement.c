@@ -16,6 +16,29 @@ static bool is_out(const struct sim_world *w, uint32_t node)
     return s->online && !s->standby && s->kind == CAU_KIND_MEMBER && !there;
 }
 
+/* Returns the instance of the role's service that an assignment has on the node, or NONE. */
+static uint32_t find_instance(const struct scenario *s, const uint32_t *at, uint32_t role,
+                              uint32_t node)
+{
+    const struct scenario_service *service = &s->services[s->roles[role].service];
+
+    for (uint32_t i = 0; node < s->node_count && i < service->role_count; i++) {
+        if (at[service->roles[i]] == node) {
+            return service->roles[i];
+        }
+    }
+    return NONE;
+}
+
+/* The instances of a clone are interchangeable. A place names the nodes that have one, and which
+ * instance that is depends on how the cluster got there. */
+static bool matches(const struct scenario *s, const uint32_t *a, const uint32_t *b, uint32_t role)
+{
+    return a[role] == b[role] || (s->roles[role].clone &&
+                                  (a[role] == NONE || find_instance(s, b, role, a[role]) != NONE) &&
+                                  (b[role] == NONE || find_instance(s, a, role, b[role]) != NONE));
+}
+
 /* How many roles the place has elsewhere than they are. */
 static uint32_t distance(const struct sim_world *w, uint32_t place)
 {
@@ -23,15 +46,50 @@ static uint32_t distance(const struct sim_world *w, uint32_t place)
     uint32_t apart = 0;
 
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
-        apart += at[i] != wishes(w)[i];
+        apart += !matches(w->scenario, at, wishes(w), i);
     }
     return apart;
+}
+
+/* Returns the node to which a role goes when the cluster moves to a place. An instance of a clone
+ * stays if the place has one on its node, and the others get the nodes that remain. */
+static uint32_t destination(const struct sim_world *w, uint32_t place, uint32_t role)
+{
+    const struct scenario *s = w->scenario;
+    const uint32_t *at = s->places[place].at;
+    uint32_t to = at[role], other;
+
+    if (!s->roles[role].clone || to == wishes(w)[role]) {
+        return to;
+    }
+    if (find_instance(s, at, role, wishes(w)[role]) != NONE) {
+        return wishes(w)[role];
+    }
+    for (uint32_t left = s->services[s->roles[role].service].role_count;
+         left > 0 && (other = find_instance(s, wishes(w), role, to)) != NONE; left--) {
+        to = at[other];
+    }
+    return to;
+}
+
+/* Returns the replica that a place promotes as its `index`th: the one on that node, if any is. */
+static uint32_t promoted_in(const struct sim_world *w, uint32_t place, uint32_t index)
+{
+    const struct scenario_place *p = &w->scenario->places[place];
+    const uint32_t *actual = place == w->place ? wishes(w) : supposed(w);
+    uint32_t named = p->promoted[index];
+    uint32_t found = find_instance(w->scenario, actual, named, p->at[named]);
+
+    return found != NONE ? found : named;
 }
 
 bool sim_placement_promotes(const struct sim_world *w, uint32_t place, uint32_t role)
 {
     for (uint32_t i = 0; place != NONE && i < w->scenario->places[place].promoted_count; i++) {
-        if (w->scenario->places[place].promoted[i] == role) {
+        uint32_t named = w->scenario->places[place].promoted[i];
+
+        if (w->scenario->roles[named].service == w->scenario->roles[role].service &&
+            promoted_in(w, place, i) == role) {
             return true;
         }
     }
@@ -53,27 +111,17 @@ bool sim_placement_promotes_none(const struct sim_world *w, uint32_t place, uint
     return true;
 }
 
-static bool has_instance(const struct scenario *s, uint32_t place, uint32_t service, uint32_t node)
-{
-    for (uint32_t i = 0; i < s->services[service].role_count; i++) {
-        if (s->places[place].at[s->services[service].roles[i]] == node) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool sim_placement_promotes_on_spare(const struct sim_world *w, uint32_t place, uint32_t role)
 {
     const struct scenario *s = w->scenario;
-    uint32_t node = sim_placement_promotes(w, place, role) ? s->places[place].at[role] : NONE;
+    uint32_t node = sim_placement_promotes(w, place, role) ? destination(w, place, role) : NONE;
 
     if (node == NONE || node == s->roles[role].node || sim_role_has_sibling(w, role, node)) {
         return false;
     }
     for (uint32_t i = 0; i < s->move_count; i++) {
         if (s->moves[i].to == place &&
-            !has_instance(s, s->moves[i].from, s->roles[role].service, node)) {
+            find_instance(s, s->places[s->moves[i].from].at, role, node) == NONE) {
             return true;
         }
     }
@@ -168,7 +216,7 @@ static uint32_t guess(const struct sim_world *w, uint32_t role)
 
     for (uint32_t i = 0; i < w->scenario->move_count; i++) {
         const struct scenario_move *move = &w->scenario->moves[i];
-        uint32_t node = w->scenario->places[move->to].at[role], known = covers(w, move);
+        uint32_t node = destination(w, move->to, role), known = covers(w, move);
 
         if (known == NONE || known < most || move->failback != CAU_NO_NODE ||
             (node < w->scenario->node_count && sim_set_has(absent(w), node))) {
@@ -192,7 +240,7 @@ static uint32_t next_wish(const struct sim_world *w, const struct scenario_move 
                           uint32_t role)
 {
     uint32_t is = wishes(w)[role];
-    uint32_t to = move != NULL ? w->scenario->places[move->to].at[role] : SIM_ANYWHERE;
+    uint32_t to = move != NULL ? destination(w, move->to, role) : SIM_ANYWHERE;
 
     if (!exact && (to != NONE || w->scenario->roles[role].clone)) {
         to = is < w->scenario->node_count && !sim_set_has(absent(w), is) ? is : guess(w, role);
