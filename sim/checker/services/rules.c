@@ -201,6 +201,31 @@ static void check_disturbance(struct service_checker *c, const struct sim_world 
 
 /* ---- S17 and S19 ---- */
 
+/* Returns whether the node has an instance as good as before, or its instance has moved. That of a
+ * spare node is judged by the counts, like any other node's [SPEC 9.4]. */
+static bool has_own_instance(const struct sim_world *world, const struct entry *e, uint32_t node,
+                             uint32_t running)
+{
+    const struct scenario_service *service = &sim_world_scenario(world)->services[e->service];
+    struct sim_node_truth host = actual_node(world, node);
+    struct sim_role_truth role;
+
+    /* In an administrator's standby, or on a node that can host nothing, the instance can only come
+     * back on another node. S56 judges a loss of that capability. */
+    if (running >= e->before.running &&
+        (host.standby == CAU_STANDBY_OTHER || host.impaired & 1u << IMPAIRED_HOSTING)) {
+        return true;
+    }
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        sim_world_role(world, service->roles[i], &role);
+        if (role.node == node) {
+            return role.state == SIM_ROLE_RUNNING && (role.in_sync || !e->own_in_sync);
+        }
+    }
+    sim_world_role(world, e->own, &role);
+    return role.state == SIM_ROLE_RUNNING;
+}
+
 /* True when nothing is left to watch. */
 static bool note_recovery(struct service_checker *c, const struct sim_world *world, uint32_t node)
 {
@@ -219,20 +244,8 @@ static bool note_recovery(struct service_checker *c, const struct sim_world *wor
         e->running = now.running > e->running ? now.running : e->running;
         e->promoted = now.promoted > e->promoted ? now.promoted : e->promoted;
         e->in_sync = in_sync > e->in_sync ? in_sync : e->in_sync;
-        if (e->own != CAU_NO_NODE) {
-            struct sim_role_truth own;
-
-            sim_world_role(world, e->own, &own);
-            /* In an administrator's standby, or on a node that can host nothing, the instance can
-             * only come back on another node. S56 judges a loss of that capability. */
-            struct sim_node_truth host = actual_node(world, node);
-            bool moved =
-                now.running >= e->before.running &&
-                (host.standby == CAU_STANDBY_OTHER || host.impaired & 1u << IMPAIRED_HOSTING);
-
-            if (moved || (own.state == SIM_ROLE_RUNNING && (own.in_sync || !e->own_in_sync))) {
-                e->own = CAU_NO_NODE;
-            }
+        if (e->own != CAU_NO_NODE && has_own_instance(world, e, node, now.running)) {
+            e->own = CAU_NO_NODE;
         }
         whole &= e->own == CAU_NO_NODE && e->running >= e->before.running &&
                  e->promoted >= e->before.promoted && e->in_sync >= e->before.ready;

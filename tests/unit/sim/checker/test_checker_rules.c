@@ -181,6 +181,15 @@ static void test_services(void)
                  "{'name':'node4'},{'name':'node5'}]") KERNEL
          ",'roles':[" PRIMARY(1) "," REPLICA(2, "") "," REPLICA(3, ",'catch_up':'never'") "]",
          "'max_parallel_nodes':2,'nodes':['node2','node3']", .change_view = hide_replica_of_node3},
+        /* The replica moves to a spare node, where it never catches up. */
+        {"S17: node3",
+         CLUSTER("4") KERNEL ",'roles':[" PRIMARY(1) "," REPLICA(
+             3,
+             ",'catch_up':'never'") "],"
+                                    "'placement':{'places':[{'moved':[]},{'moved':['db3=node4']}],"
+                                    "'moves':[{'from':0,'out':['node3'],'to':1},{'from':1,'out':[],"
+                                    "'to':1}]}",
+         "'nodes':['node3']", .change_view = hide_replica_of_node3},
         {"S15: node1 was drained, which stopped r",
          TRIO ",'roles':[{'name':'r','node':'node1','nodes':['node1']}]", "",
          .followed = "'force_pause_and_drain':true", .change_operation = claim_guarded_drain},
