@@ -36,7 +36,7 @@ void checker_violation(struct sim_checker *c, sim_nsec at, const char *format, .
     if (c->violations++ == 0) {
         memcpy(c->first, message, sizeof message);
     }
-    if (c->first_harm[0] == '\0' && sim_checker_names_harm(message)) {
+    if (sim_checker_names_harm(message) && c->harmful++ == 0) {
         memcpy(c->first_harm, message, sizeof message);
     }
 }
@@ -422,6 +422,16 @@ const char *sim_checker_first(const struct sim_checker *c)
 const char *sim_checker_first_harm(const struct sim_checker *c)
 {
     return c->first_harm;
+}
+
+uint32_t sim_checker_defects(const struct sim_checker *c)
+{
+    return c->is_rival ? c->violations : c->harmful;
+}
+
+const char *sim_checker_first_defect(const struct sim_checker *c)
+{
+    return c->is_rival ? c->first : c->first_harm;
 }
 
 const struct sim_checker_counts *sim_checker_counts(const struct sim_checker *c)

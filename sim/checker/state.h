@@ -351,6 +351,7 @@ struct sim_checker {
     uint64_t epoch;       /* highest that took an irreversible effect */
     struct cau_guid owner;
     uint32_t alive, violations, claim_count;
+    uint32_t harmful;    /* of the violations */
     uint32_t cuts;       /* routes that are cut, */
     uint32_t splits;     /* and those of them that are between nodes */
     uint32_t partitions; /* those that are between sites */

@@ -161,7 +161,7 @@ static bool simulate(const struct state *state, uint64_t number, void *row)
     if (sample->explains && run.result.of[RESULT_VIOLATIONS] > 0) {
         struct sim_explained_run *explained = row;
         snprintf(explained->violation, sizeof explained->violation, "%s",
-                 sim_checker_first(run.checker));
+                 sim_checker_first_defect(run.checker));
     }
     run.result.down_too_long = find_long_outages(sample, &run.meter);
     memcpy(row, &run.result, sizeof run.result);

@@ -106,7 +106,7 @@ void sim_measure_finish(struct sim_measurement *run, sim_nsec faults_end)
     sim_meter_read(&run->meter, &run->outcome, &run->result);
     if (run->checker != NULL) {
         sim_checker_end(run->checker, &run->outcome);
-        run->result.of[RESULT_VIOLATIONS] = sim_checker_violations(run->checker);
+        run->result.of[RESULT_VIOLATIONS] = sim_checker_defects(run->checker);
     }
 }
 

@@ -170,8 +170,9 @@ static void read_run(const struct sim_measurement *run, struct verify_measures *
     uint32_t principal = sim_principal(&run->outcome);
     const struct sim_outcome_coordinator *last = &run->outcome.coordinators[principal];
     sim_nsec start = run->outcome.coordinators[0].started_at;
-    if (run->checker != NULL && sim_checker_violations(run->checker) > 0) {
-        snprintf(ret->violation, sizeof ret->violation, "%s", sim_checker_first(run->checker));
+    if (run->checker != NULL) {
+        snprintf(ret->violation, sizeof ret->violation, "%s",
+                 sim_checker_first_defect(run->checker));
     }
     ret->length = start < ret->end ? ret->end - start : 0;
     ret->orphaned = last->died && !is_killed_by_fault(run->scenario, principal);
