@@ -14,7 +14,7 @@
 
 #include <stddef.h>
 
-#define CAU_CORE_VERSION     47u /* rises when equal inputs may give other decisions */
+#define CAU_CORE_VERSION     48u /* rises when equal inputs may give other decisions */
 #define CAU_PROGRESS_VERSION 2u  /* this and the one before can be read */
 
 struct cau_core;

@@ -198,6 +198,7 @@ struct cau_node_epoch {
     cau_msec refusal_ms;     /* how long storage has refused its suspends, in all attempts */
     cau_msec doubt_since; /* the watch has been able to judge its doubt since then, or CAU_NEVER */
     cau_msec observed_ms; /* of its period of observation, before doubt_since */
+    cau_msec repaired_ms; /* likewise, of the time that its services have for their repair */
     uint8_t doubt;        /* enum cau_doubt */
     uint8_t doubt_reported; /* enum cau_reason */
     uint8_t resume_tries;   /* since it was left suspended */
@@ -242,6 +243,7 @@ struct cau_node_step {
     cau_msec blocked_since;   /* first refusal of the present wait, or CAU_NEVER */
     cau_msec inactive_since;  /* a result or evidence is overdue since then, or CAU_NEVER */
     cau_msec unmanaged_since; /* the cluster cannot manage its services, or CAU_NEVER */
+    cau_msec unmanaged_ms;    /* Resuming: how long it could not before that, in the present wait */
     cau_msec obstacle_since;  /* `obstacle` is accounted for up to then, or CAU_NEVER */
     uint8_t obstacle;         /* enum cau_obstacle */
     uint8_t barrier;          /* enum cau_barrier */

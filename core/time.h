@@ -15,6 +15,12 @@ static inline cau_msec cau_msec_add(cau_msec at, cau_msec delay)
     return at > CAU_NEVER - delay ? CAU_NEVER : at + delay;
 }
 
+/* Returns what remains of a limit, which may be CAU_NEVER, after `spent` of it. */
+static inline cau_msec cau_msec_left(cau_msec limit, cau_msec spent)
+{
+    return limit == CAU_NEVER ? limit : limit > spent ? limit - spent : 0;
+}
+
 static inline cau_msec cau_msec_min(cau_msec a, cau_msec b)
 {
     return a < b ? a : b;

@@ -54,11 +54,11 @@ cau_msec cau_doubt_end(const struct cau_core *core, const struct cau_node *node)
         return cau_msec_max(node->epoch.doubt_since, cau_down_limit(core, node));
     }
     if (node->epoch.doubt == CAU_DOUBT_SERVICES) {
-        limit =
-            cau_msec_min(policy->recover_limit_ms, cau_stopping(core) ? CAU_PROOF_MS : CAU_NEVER);
+        limit = cau_msec_min(cau_msec_left(policy->recover_limit_ms, node->epoch.repaired_ms),
+                             cau_stopping(core) ? CAU_PROOF_MS : CAU_NEVER);
     } else if (node->epoch.doubt == CAU_DOUBT_OBSERVING) {
-        cau_msec left = cau_observation_ms(core) - node->epoch.observed_ms;
-        limit = cau_stopping(core) ? 0 : cau_msec_max(left, 0);
+        cau_msec left = cau_msec_left(cau_observation_ms(core), node->epoch.observed_ms);
+        limit = cau_stopping(core) ? 0 : left;
     }
     return cau_msec_add(node->epoch.doubt_since, limit);
 }

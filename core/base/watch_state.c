@@ -39,12 +39,15 @@ void cau_watch_set_doubt(struct cau_core *core, struct cau_node *node, enum cau_
     core->lock.tell |= node->stored.in_doubt != about_services;
     node->stored.in_doubt = about_services;
     if (node->epoch.doubt != doubt) {
-        /* An interrupted observation continues, or a flapping service could prolong it forever. */
+        /* Repair and observation continue after they have interrupted each other, or a flapping
+         * service could prolong them forever. */
+        cau_msec spent = core->now - cau_msec_min(node->epoch.doubt_since, core->now);
         if (!about_services) {
-            node->epoch.observed_ms = 0;
-        } else if (node->epoch.doubt == CAU_DOUBT_OBSERVING &&
-                   node->epoch.doubt_since < core->now) {
-            node->epoch.observed_ms += core->now - node->epoch.doubt_since;
+            node->epoch.observed_ms = node->epoch.repaired_ms = 0;
+        } else if (node->epoch.doubt == CAU_DOUBT_OBSERVING) {
+            node->epoch.observed_ms += spent;
+        } else if (node->epoch.doubt == CAU_DOUBT_SERVICES) {
+            node->epoch.repaired_ms += spent;
         }
         core->doubt_count += (uint32_t)(doubt != CAU_DOUBT_NONE);
         core->doubt_count -= (uint32_t)(node->epoch.doubt != CAU_DOUBT_NONE);

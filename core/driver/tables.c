@@ -111,6 +111,7 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, monitor_failed, UINT),
     PLAIN(struct cau_node_facts, monitor_failed_at, MSEC),
     PLAIN(struct cau_node_facts, also_failed, UINT),
+    PLAIN(struct cau_node_facts, failed_services, UINT),
     PLAIN(struct cau_node_facts, failing_service, UINT),
     PLAIN(struct cau_node_facts, failing_at, MSEC),
     PLAIN(struct cau_node_facts, still_down, BOOL),

@@ -36,7 +36,9 @@ static void answered_after(struct cau_core *core, struct cau_node *node, bool op
         cau_node_set_reason(core, node, open ? CAU_WHY_CANARY : CAU_WHY_GATE_CLOSED, ret);
         node->step.limit = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
         node->step.phase = CAU_PHASE_PAUSE;
-        node->step.inactive_since = CAU_NEVER; /* a later wait for evidence begins anew */
+        if (open) { /* a later wait for evidence begins anew */
+            node->step.inactive_since = CAU_NEVER;
+        }
     } else if (open && cau_services_in_doubt(node)) {
         node->step.phase = CAU_PHASE_READY; /* they are asked again if the node recovers */
     } else if (open) {

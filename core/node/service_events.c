@@ -107,7 +107,7 @@ static void count_failure(struct cau_core *core, struct cau_node *node, uint32_t
         if (node->epoch.doubt == CAU_DOUBT_OBSERVING || node->epoch.doubt == CAU_DOUBT_SERVICES) {
             /* The time for its repair and observation restarts. */
             node->epoch.doubt_since = CAU_NEVER;
-            node->epoch.observed_ms = 0;
+            node->epoch.observed_ms = node->epoch.repaired_ms = 0;
         }
     }
     if (!seen->repeated) {
@@ -151,6 +151,8 @@ void cau_service_events_advance(struct cau_core *core, struct cau_node *node,
     if (is_new && !node->events.repeated) {
         count_failure(core, node, node->facts.monitor_failed, ret);
     }
+    /* The facts name two services at most. A third one stops the run, whichever it is. */
+    node->events.repeated |= node->events.failed_service != 0 && node->facts.failed_services >= 3;
     if (node->facts.change != CAU_WHY_NONE && !was_reported(node, &node->facts)) {
         report_change(core, node, ret);
     }

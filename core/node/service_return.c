@@ -15,6 +15,7 @@ static void begin_wait(struct cau_core *core, struct cau_node *node)
     node->step.phase = CAU_PHASE_PROOF;
     node->returned_at = core->now;
     node->idle_since = node->step.unmanaged_since = CAU_NEVER;
+    node->step.unmanaged_ms = 0;
 }
 
 static void require_new_view(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
@@ -56,10 +57,11 @@ static bool is_spoiled_by_stop(const struct cau_core *core, const struct cau_nod
 static cau_msec wait_end(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_policy *policy = &core->plan.policy;
-    cau_msec since =
-        node->step.unmanaged_since != CAU_NEVER ? node->step.unmanaged_since : node->returned_at;
+    bool is_unmanaged = node->step.unmanaged_since != CAU_NEVER;
+    cau_msec since = is_unmanaged ? node->step.unmanaged_since : node->returned_at;
     if (is_judged(core, node) && !cau_stopping(core)) {
-        return cau_msec_add(since, policy->recover_limit_ms);
+        cau_msec spent = is_unmanaged ? node->step.unmanaged_ms : 0;
+        return cau_msec_add(since, cau_msec_left(policy->recover_limit_ms, spent));
     }
     return cau_msec_add(since, core->idle ? CAU_PROOF_MS : policy->resume_limit_ms);
 }
@@ -144,6 +146,7 @@ static enum cau_reason update_clock(const struct cau_core *core, struct cau_node
         node->step.unmanaged_since = cau_msec_min(node->step.unmanaged_since, core->now);
     } else if (node->step.unmanaged_since != CAU_NEVER) {
         node->returned_at += core->now - node->step.unmanaged_since;
+        node->step.unmanaged_ms += core->now - node->step.unmanaged_since;
         node->step.unmanaged_since = CAU_NEVER;
     }
     return obstacle;

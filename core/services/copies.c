@@ -348,6 +348,9 @@ static void update_state(struct cau_copy_record *record, const struct survey *su
         record->was_behind = !cau_copy_is_primary(copy) && is_behind(copy) &&
                              (record->was_behind || !(copy->instance & CAU_INSTANCE_UNANSWERED));
     }
+    /* One of several primaries that has failed misses what the others take until it is demoted. */
+    record->was_behind |=
+        cau_copy_is_primary(copy) && !is_online_primary(copy) && survey->primaries.online > 0;
     record->had_ban = cau_ban_is_in_force(copy->ban);
     record->blind_since = 0;
     record->outlived_primary =

@@ -25,7 +25,8 @@
 #define CAU_BRIEF_GAP_MS 5000
 
 /* A copy is held back if it was stopped when its node's standby began, and could start when that
- * ends. The drain's note records this, because a standby hides why a copy does not run. */
+ * ends. The drain's note records this, because a standby hides why a copy does not run. The copy of
+ * a service that is added during the standby is held back without a primary. */
 enum cau_hold {
     CAU_HOLD_NONE,
     CAU_HOLD_WITHOUT_PRIMARY, /* it may have the newest data */

@@ -76,6 +76,9 @@ void cau_facts_add_failure(struct cau_node_facts *facts, const struct cau_servic
                 at > facts->monitor_failed_at ? facts->monitor_failed : service->id;
         }
         add_failed_monitor(facts, service, history);
+        if (facts->failed_services < UINT8_MAX) {
+            facts->failed_services++;
+        }
     } else if (history->added && history->failures.kind != CAU_FAILURE_NONE && service->serves) {
         cau_facts_add_change(facts, CAU_WHY_SERVICE_ADDED, service->id);
     }

@@ -233,10 +233,15 @@ void cau_incidents_add(const struct cau_incidents *store, struct cau_incident *i
                        uint32_t node, uint32_t update, enum cau_suspect_state state, bool blamed)
 {
     struct cau_incident *earlier = cau_incident_of(store, update);
+    bool stays = false;
     if (blamed && earlier != NULL && earlier != incident && earlier->failures > 0) {
+        /* Otherwise the other service alone could acquit it [SPEC 10.9]. */
+        stays = earlier->cause.service != 0 && incident->cause.service != 0 &&
+                earlier->cause.service != incident->cause.service &&
+                cau_suspect_is_likely(store, update);
         count_failed_try(store, incident, earlier);
     }
-    if (earlier == NULL || blamed || earlier->cause.why == CAU_WHY_UNCHECKED) {
+    if (earlier == NULL || (blamed && !stays) || earlier->cause.why == CAU_WHY_UNCHECKED) {
         store->suspects[update].incident = (uint8_t)(1 + (incident - store->list));
     }
     if (cau_suspect_state(store, node, update) <= CAU_SUSPECT_UNCONFIRMED) {

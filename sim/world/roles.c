@@ -767,7 +767,9 @@ void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback, uin
             continue;
         }
         sim_role_set_away(w, i, NONE);
-        if (failback == CAU_FAILBACK_POLICY) {
+        /* Pacemaker has no timer that would move a database's primary without a handover. */
+        bool is_database = w->scenario->roles[r->leader != NONE ? r->leader : i].promotable;
+        if (failback == CAU_FAILBACK_POLICY && !is_database) {
             sim_timer_drop(w, &r->timer_policy);
             r->timer_policy =
                 sim_timer_put(w, sim_later(w->now, POLICY_RETURN), TIMER_POLICY, i, CAU_NO_NODE, 0);

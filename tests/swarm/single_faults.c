@@ -11,6 +11,7 @@
 #include <string.h>
 
 static constexpr sim_nsec SECOND = 1'000'000'000;
+static constexpr uint32_t STEPS_MAX = 64;
 
 /* Returns whether a fault only strikes at a later operation. It is then placed once, at the start.
  */
@@ -100,16 +101,17 @@ bool single_fault_find(const struct scenario *cluster, const struct moments *mom
         }
     }
     steps[step_count] = steps[step_count - 1] + SECOND;
+    uint32_t stride = (step_count + STEPS_MAX - 1) / STEPS_MAX;
 
     uint32_t rest = number;
     for (uint32_t kind = 0; kind < PLACED_KINDS; kind++) {
         uint32_t targets = count_targets(cluster, kind);
-        uint32_t count = targets * (awaits_operation(kind) ? 1 : step_count);
+        uint32_t count = targets * (awaits_operation(kind) ? 1 : step_count / stride);
         if (rest < count) {
-            const sim_nsec *step = &steps[rest / targets];
+            struct dice dice = {.state = number};
+            uint32_t step = rest / targets * stride + between(&dice, 0, stride - 1);
             ret->count = 1;
-            ret->list[0] = place(cluster, kind, rest % targets, step[0], step[1],
-                                 (struct dice){.state = number});
+            ret->list[0] = place(cluster, kind, rest % targets, steps[step], steps[step + 1], dice);
             return true;
         }
         rest -= count;

@@ -1,5 +1,6 @@
 /* Lists every single fault on a cluster: each kind, on each node or site, at each step of the run
- * that has no fault. Moments that are less than a second apart count as one step.
+ * that has no fault. Moments that are less than a second apart count as one step. A scenario with
+ * more than 64 steps, such as one of several nights, gets one of every two or more.
  *
  * The rest is drawn from the fault's number, so that neighboring steps cover it together: how long
  * the fault lasts, where in the step it strikes, which service it hits, and who succeeds a

@@ -257,7 +257,9 @@ void sim_copies_drain(struct sim_world *w, const struct op *o)
         const struct cau_copies all = describe_service(w, o->coordinator, o->contact, i, &row);
 
         roles(w)[s->roles[drained]].ran_at_drain = roles(w)[s->roles[drained]].counted != 0;
-        roles(w)[s->roles[drained]].hold = (uint8_t)cau_drain_holds_copy(&all, drained);
+        roles(w)[s->roles[drained]].hold =
+            (uint8_t)(sim_service_exists(w, i) ? cau_drain_holds_copy(&all, drained)
+                                               : CAU_HOLD_WITHOUT_PRIMARY);
         for (uint32_t k = 0; o->bans_copies && k < s->role_count; k++) {
             if (cau_drain_bans_copy(&all, drained, k, false) &&
                 sim_can_mark_node(w, o->coordinator, w->scenario->roles[s->roles[k]].node)) {

@@ -101,6 +101,17 @@ report_is '.ErrorRecordData.FullyQualifiedErrorId == "BanRefused"'
 has_logged 'Pacemaker refused .* n2'
 is_placed standby@n2
 
+echo "a database that is added during a standby has an outdated copy on that node"
+cluster 2 "$(primitive web)"
+cat >"$paper/installer" <<END
+cibadmin --create --scope resources --xml-text '$(clone db Stateful promotable=true)'
+crm_attribute --node n1 --lifetime reboot --name master-db --update 10 && converge
+until grep -q caucus-ban- $paper/cib; do sleep 0.2; done
+END
+start --nodes n2
+await grep -q 'id="caucus-ban-[^>]*node="n2"' "$paper/cib"
+kill "$coordinator" && wait "$coordinator" || :
+
 echo "a primary in a bundle is refused, since Pacemaker would ignore its bans"
 bundle_pair
 ends 4 run root@n1 --force
