@@ -30,11 +30,19 @@ for name in cibadmin crm_attribute crm_mon crm_resource crm_simulate; do
     ln -s "$(command -v "$name")" "$paper/real/"
 done
 ln -s "$(dirname "$CAUCUS")/caucus-node" "$paper/real/"
-for name in ssh cibadmin crm_attribute crm_mon crm_resource converge update boot corosync-cmapctl \
+for name in ssh cibadmin crm_attribute crm_mon crm_resource crm_simulate converge update boot corosync-cmapctl \
     corosync-quorumtool systemctl stonith_admin attrd_updater; do
     ln -s "$PWD/tests/cli/paper_tool.sh" "$paper/bin/$name"
 done
 export PATH="$paper/bin:$PATH" CAUCUS_RUNS="$tmp/runs"
+
+# Pacemaker's tools spend two thirds of their time on the schema. Only cibadmin's writes use the real one, and the other
+# calls get schemas that accept anything.
+mkdir "$paper/schemas"
+ln -s /usr/share/pacemaker/* "$paper/schemas"
+for name in "$paper"/schemas/pacemaker-[3-9].*.rng; do
+    ln -sf "$PWD/tests/cli/paper_schema.rng" "$name"
+done
 
 # ---- pieces of a CIB ----
 
@@ -73,7 +81,7 @@ location() {
 # ---- the cluster ----
 
 # cluster COUNT RESOURCES [CONSTRAINTS]: a new one, of the nodes n1, n2, ... Stickiness is 100, and one failure bans.
-# Pacemaker validates each write against $schema.
+# Pacemaker validates each write of cibadmin against $schema.
 cluster() {
     [ ! -e "$paper/n1" ] || mv "$paper"/n[0-9] "$(mktemp -d)" # a helper may still be ending
     rm -rf "$paper/installer" "$paper/agent" "$paper/qdevice" "$paper/no_quorum" "$tmp/runs"

@@ -3,6 +3,7 @@
 # PAPER/bin. Pacemaker's own programs, in PAPER/real, do the work on the file PAPER/cib.
 set -eu
 paper=${0%/*/*} tool=${0##*/}
+export PCMK_schema_directory="$paper/schemas" # the helper passes on no such variable
 
 real() {
     real_name=$1
@@ -57,6 +58,7 @@ identify() {
 
 # A node with the file PAPER/NODE/outside is up, but runs no cluster software.
 case $tool in
+crm_simulate) ;;
 cibadmin | crm_* | corosync-*) [ ! -e "${CAUCUS_NODE_ROOT:-$paper}/outside" ] || exit 102 ;;
 esac
 
@@ -81,9 +83,10 @@ cibadmin)
     '--query --local' | '--query --local --no-children') cached_query "$paper/query$#" "$@" ;;
     "--query --xpath /cib[@have-quorum='1']/configuration/crm_config") cached_query "$paper/query-config" "$@" ;;
     "--query --local --xpath //lrm_rsc_op[@interval='0'] | //nvpair[@name='standby']") cached_query "$paper/query-ops" "$@" ;;
-    *--query* | */configuration/crm_config*) real cibadmin "$@" ;;
+    *--query*) real cibadmin "$@" ;;
+    */configuration/crm_config*) PCMK_schema_directory=/usr/share/pacemaker real cibadmin "$@" ;;
     *)
-        real cibadmin "$@"
+        PCMK_schema_directory=/usr/share/pacemaker real cibadmin "$@"
         converge
         ;;
     esac
@@ -99,6 +102,7 @@ crm_mon | crm_resource | crm_attribute)
     [ "$*" != --wait ] || converge
     real "$tool" "$@"
     ;;
+crm_simulate) exec "$paper/real/$tool" "$@" ;;
 converge) # for tests: the cluster reacts to what they changed
     locked
     converge "$@"
