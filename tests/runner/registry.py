@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 # Parts run one after the other, so that no real cluster competes with a compiler or a search.
-PARTS = ("quick", "minutes", "checks", "long", "real", "vm", "fuzz", "bench", "clean")
+PARTS = ("quick", "minutes", "checks", "long", "real", "vm", "fuzz", "clean")
 
 
 class UsageError(Exception):
@@ -28,6 +28,11 @@ class Test:
     gate: bool
     advisory: bool
     covers: tuple[str, ...]  # beginnings of paths
+
+    @property
+    def is_long(self) -> bool:
+        """Returns whether CI leaves the test out."""
+        return self.part not in ("quick", "minutes")
 
 
 def parse_test(entry: dict[str, Any]) -> Test:

@@ -3,6 +3,7 @@
 ctest does not do this itself, because it kills a late test without letting it remove its testbed, and writes no
 log of a test before it has ended.
 """
+import math
 import os
 import signal
 import subprocess
@@ -12,6 +13,7 @@ from contextlib import suppress
 from typing import Optional
 
 from history import History
+from passes import Passes
 from registry import PARTS, Test
 from table import describe_problem, format_duration
 
@@ -72,8 +74,8 @@ class Job:
 
 
 class Schedule:
-    def __init__(self, tests: list[Test], history: History, commit: str, jobs: Optional[int]) -> None:
-        self.history, self.commit = history, commit
+    def __init__(self, tests: list[Test], history: History, passes: Passes, commit: str, jobs: Optional[int]) -> None:
+        self.history, self.passes, self.commit = history, passes, commit
         processors = len(os.sched_getaffinity(0))
         # A testbed uses more than half a processor, and fences nodes that answer late.
         self.jobs = {part: jobs or (processors if part == "real" else processors + 1) for part in PARTS}
@@ -85,6 +87,14 @@ class Schedule:
         """Orders a part: parallel tests longest first, so that they end together, then the others shortest first."""
         seconds = self.history.expected_seconds(test)
         return PARTS.index(test.part), test.alone, seconds if test.alone else -seconds
+
+    def fill(self, tests: list[Test], seconds: float) -> None:
+        """Adds the tests in their order, but none with which the expected time would exceed `seconds`."""
+        for test in tests:
+            self.waiting.append(test)
+            if self.seconds_left() > seconds:
+                self.waiting.pop()
+        self.waiting.sort(key=self.position)
 
     def can_start(self, test: Test) -> bool:
         return len(self.running) < self.jobs[test.part] and not any(
@@ -110,6 +120,8 @@ class Schedule:
         if job.poll():
             attempt = job.attempt
             self.history.save(attempt)
+            if attempt.result == "passed":
+                self.passes.add(attempt.test, self.commit)
             self.running.remove(job)
             self.log_progress(f"{attempt.result:10} {format_duration(attempt.seconds)} {attempt.test}  "
                               f"{describe_problem(attempt, self.history)}")
@@ -118,13 +130,18 @@ class Schedule:
         elif job.elapsed() > job.test.timeout:
             job.stop("failed", "timeout")
 
-    def run(self) -> None:
+    def run(self, budget: float = math.inf) -> list[Test]:
+        """Runs the tests, and returns those that it has not begun because the budget of seconds was spent."""
+        deadline = time.monotonic() + budget
+        left_out: list[Test] = []
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
             if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # as under nohup
                 signal.signal(number, self.interrupt)
         next_progress = 0.0
         try:
             while self.running or (self.waiting and not self.interrupted):
+                if self.waiting and time.monotonic() >= deadline:
+                    left_out, self.waiting = self.waiting, []
                 while self.waiting and not self.interrupted and self.can_start(self.waiting[0]):
                     self.running.append(Job(self.waiting.pop(0), self.history, self.commit))
                 if time.monotonic() >= next_progress:
@@ -136,3 +153,4 @@ class Schedule:
         finally:  # after an error, such as a full disk or a closed terminal
             for job in self.running:
                 job.stop("unfinished", "interrupted")
+        return left_out

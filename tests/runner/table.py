@@ -55,8 +55,7 @@ def print_selection(tests: list[Test], history: History, changes: list[str], tot
 
 def print_results(tests: list[Test], history: History, commit: str) -> None:
     """Prints a row for each test and each part. CI's hundreds of tests get a row only if an attempt did not pass."""
-    listed = [test for test in tests if test.part not in ("quick", "minutes")
-              or any(attempt.result != "passed" for attempt in history.attempts(test.name))]
+    listed = [test for test in tests if test.is_long or any(attempt.result != "passed" for attempt in history.attempts(test.name))]
     if listed:
         print_rows([["Test", "Result", "Duration", "Commit", "Remarks"],
                     *(make_test_row(test, history, commit) for test in listed)])

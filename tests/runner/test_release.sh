@@ -25,10 +25,12 @@ sample(b.later part:vm true COST 7200)
 sample(c.left part:real "touch left; until test -e right; do sleep 0.1; done; sleep 0.3; touch left.done")
 sample(c.right part:real "touch right; until test -e left; do sleep 0.1; done")
 sample(c.alone part:real "test -e left.done" RUN_SERIAL ON)
-sample(d.hangs part:bench "sleep 600" TIMEOUT 1)
+sample(d.hangs part:clean "sleep 600" TIMEOUT 1)
 sample(e.gate "part:long;gate" true COST 60 ENVIRONMENT CAUCUS_COVERS=core/)
-sample(e.advisory "part:bench;gate;advisory" false COST 30)
+sample(e.advisory "part:clean;gate;advisory" false COST 30)
 sample(e.subject part:long true COST 600 ENVIRONMENT "CAUCUS_COVERS=node/restart LIMITS.md")
+sample(f.slow part:long "sleep 1.2" COST 0.2)
+sample(f.waits part:long true COST 0.1)
 add_test(NAME d.missing COMMAND not-built)
 END
 export GIT_CONFIG_GLOBAL=/dev/null
@@ -124,13 +126,42 @@ attempts e.subject passed
 touch core/new.c && git add core && commit
 expect_listed e.gate --since "$first"
 
-for wrong in --since=no-such --since= --since=--cached no.such --jobs=0 --jobs=many --unknown; do
+# A budget goes to the tests whose last pass is oldest, by a record that a new checkout has too.
+git add CMakeLists.txt && commit
+release 0 --again a.passes 'e.*'
+want "a pass must be recorded with its commit" grep -q "^e.subject  *20.*Z [0-9a-f]\{8\}\$" tests/passes.txt
+want "neither a test of CI nor a failure is recorded" [ "$(grep -c '^a[.]\|^e.advisory' tests/passes.txt)" = 0 ]
+rm -r $state
+printf '%s\r\n' 'e.gate 2020-03-01T00:00Z abc' 'e.subject 2020-02-01T00:00Z abc' 'gone.test 2020-01-01T00:00Z abc' >tests/passes.txt
+git add tests/passes.txt && commit
+expect_listed 'e.advisory e.subject' --budget 11m --jobs 1 'e.*'
+expect_listed 'e.advisory e.gate' --budget 2m --jobs 1 'e.*'
+release 0 --budget 11m --jobs 1 'e.*'
+row 'total | 1 | 0 | 1 | 0 | 0 |'
+want "the record must forget a deleted test" [ "$(grep -c gone.test tests/passes.txt)" = 0 ]
+expect_listed e.gate --budget 11m --jobs 1 'e.*' # the changed record does not count as another commit
+rm -r $state
+expect_listed 'e.advisory e.gate e.subject' --budget 1h 'e.*'
+echo '# an uncommitted change' >>CMakeLists.txt
+release 0 e.gate
+want "a pass with uncommitted changes is not recorded" grep -q '^e.gate 2020\|^e.gate  *2020' tests/passes.txt
+
+# No test begins once the budget is spent, even if the declared times promised that it would fit.
+release 0 --budget 1s --jobs 1 'f.*'
+attempts f.slow passed
+want "the second test must wait for the next call" [ ! -e $state/f.waits ]
+echo 'e.gate yesterday abc' >tests/passes.txt
+release 64 --budget 1h
+want "a damaged line must be named" grep -q passes.txt:1 "$tmp/err"
+git checkout -q tests/passes.txt
+
+for wrong in --budget=3 --budget=0m --budget=-1h --since=no-such --since= --since=--cached no.such --jobs=0 --jobs=many --unknown; do
     release 64 a.passes $wrong
     want "$wrong must get one message" [ "$(wc -l <"$tmp/err")" = 1 ]
 done
 ends 64 --build nowhere
 want "a wrong directory must not be created" [ ! -e nowhere ]
-echo '{' >$state/a.passes/1.json
+mkdir -p $state/a.passes && echo '{' >$state/a.passes/1.json
 release 64 --table
 want "a damaged record must be named" grep -q a.passes/1.json "$tmp/err"
 finish "$checks checks"
