@@ -197,34 +197,21 @@ include(long.cmake)
 # Tests that take more than about 20 seconds, each with its expected seconds. .ci/run runs them,
 # the longest first so that none keeps a lone processor busy at the end.
 foreach(entry IN ITEMS
-        cli.archetypes_short=10 cli.plan_drift_short=20 cli.reach_verdicts_short=10 real.crowded_short=20
-        report.pages_short=20 tune.bad_updates_short=30 verify.audit_short=10
-        cli.advice=50 cli.advice_options=30 cli.advice_release=30 cli.advice_suspects=30 cli.auto_rollback=40
-        cli.auto_rollback_later=30 cli.auto_rollback_role=40 cli.bad_update_rates=40 cli.campaign=30
-        cli.capabilities_lost=100 cli.capabilities_wait=10 cli.capture_cluster=20 cli.capture_questions=20
-        cli.check_drains=10 cli.check_preflight=10 cli.downtime_real=20 cli.equivalent_cibs=30 cli.fix_trial=30
-        cli.decisions=40 cli.unfinished=40 cli.own_policy=20
-        cli.down_unfenced_blocked=100 cli.late_failure=30 cli.ansible=60 cli.rings=80 cli.rings_random=100
-        cli.dependencies_short=10 cli.dependent_services=20
-        cli.from_windows=20 cli.guard_faults=20 cli.guard_pair=10 cli.guard_probes=60 cli.guard_refusals=20
-        cli.guard_rest=10 cli.guard_role=50 cli.guard_stops=30 cli.guard_waits=20 cli.large_cib=10 cli.large_run=70
-        cli.left_out=20 cli.one_answer=30 cli.marks=50 cli.members=50 cli.new_kernel=10 cli.outdated_mirror=30 cli.rollback_lost_record=10
-        cli.bans=120 cli.outdated_copy=200 cli.patched=20 cli.pins=150 cli.plan_run=100
-        cli.plan_promises=40 cli.plan_stop=50 cli.question=25
-        cli.rare=60 cli.replication=20 cli.replication_local=10 cli.resume_startup=20 cli.role_ends=70
-        cli.remove=30 cli.remove_refusals=20 cli.restored_cib=30
-        cli.role_schedule=30 cli.rollback_partial=20 cli.shared_cib=20 cli.slurm=30
-        cli.outside_changes=30 cli.refused_login=90
-        cli.stop_waiting=10 cli.sudo=40 cli.tables=30 cli.verdicts=20 cli.watch=30 cli.wrong_inputs=10
-        golden.engines=20 golden.seeds=20 manual.real_output=20 plugin.apt=60 plugin.cases_apt=10
-        plugin.cases_dnf=80 plugin.cases_zypper=110 plugin.effect_apt=20
-        cli.boot_files=50 cli.not_rejoined=70 cli.side_effects=30 plugin.default_layouts=20 plugin.edits=50
-        cli.like_corosync=40
-        cli.audit=40 plugin.audit_apt=10 plugin.audit_dnf=40 plugin.audit_zypper=30
-        plugin.old_kernels=30 plugin.full_boot=20 plugin.like_apt_autoremove=20 plugin.like_apt_upgrade=30
-        plugin.undo_apt=40 plugin.withholding_apt=10 real.cluster=350
-        real.ordinary=100 real.verdicts=10 released.interrupted_run=30 released.resting_role=60
-        released.waiting_run=10 schema.schema=90 swarm.mutants=70 verify.policies=50)
+        cli.advice=50 cli.archetypes_short=10 cli.audit=40 cli.auto_rollback=40 cli.bans=120 cli.boot_files=50
+        cli.capabilities_wait=10 cli.capture_cluster=20 cli.capture_questions=20 cli.check_drains=10
+        cli.check_preflight=10 cli.dependencies_short=10 cli.dependent_services=20 cli.downtime_real=20
+        cli.from_windows=20 cli.guard_faults=20 cli.guard_pair=10 cli.guard_refusals=20 cli.guard_rest=10
+        cli.guard_stops=30 cli.guard_waits=20 cli.large_cib=10 cli.left_out=20 cli.like_corosync=40 cli.new_kernel=10
+        cli.ordinary_plans_short=20 cli.outside_changes=30 cli.own_policy=20 cli.plan_drift_short=20 cli.plan_run=100
+        cli.question=25 cli.reach_verdicts_short=10 cli.remove=30 cli.remove_refusals=20 cli.replication=20
+        cli.replication_local=10 cli.restored_cib=30 cli.resume_startup=20 cli.role_schedule=30
+        cli.rollback_lost_record=10 cli.rollback_partial=20 cli.shared_cib=20 cli.side_effects=30 cli.stop_waiting=10
+        cli.wrong_inputs=10 golden.engines=20 golden.seeds=20 manual.real_output=20 plugin.apt=60 plugin.audit_apt=10
+        plugin.audit_dnf=40 plugin.cases_apt=10 plugin.cases_dnf=80 plugin.default_layouts=20 plugin.edits=50
+        plugin.effect_apt=20 plugin.full_boot=20 plugin.like_apt_autoremove=20 plugin.like_apt_upgrade=30
+        plugin.old_kernels=30 plugin.undo_apt=40 plugin.withholding_apt=10 real.cluster=350 real.crowded_short=20
+        real.ordinary=100 real.verdicts=10 released.interrupted_run=30 released.resting_role=60 released.waiting_run=10
+        report.pages_short=20 schema.schema=90 swarm.mutants=70 verify.audit_short=10)
     string(REPLACE "=" ";" entry ${entry})
     list(POP_FRONT entry test seconds)
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)

@@ -387,7 +387,7 @@ def main():
     for unit, agree, total in ("crash", "agree", "compared"), ("service", "services_agree", "services"):
         print(f"agreement per {unit}: {counts[agree]} of {counts[total]} ({100 * counts[agree] / max(counts[total], 1):.2f} %)")
     is_meaningful = counts["outages"] > 0 and counts["restless"] * 10 <= counts["compared"]
-    is_accurate = counts["agree"] >= AGREEMENT * counts["compared"] or "CAUCUS_FRESH" in os.environ  # see tests/fresh.sh
+    is_accurate = counts["agree"] >= AGREEMENT * counts["compared"]
     return 0 if is_meaningful and counts["kinder"] == 0 and is_accurate else 1
 
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# A journal of many megabytes is stored on the nodes. The update pads it; tests/real/minor_release.sh grows a real one.
+# A journal of many megabytes is stored on the nodes. The update pads it.
 . tests/golden/rig.sh
 . tests/cli/alone.sh
 printf '#!/bin/sh\nyes "" | head -c 9M >>%s/run/journal.ndjson\n' "$tmp" >"$tmp/pad"

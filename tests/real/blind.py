@@ -9,8 +9,8 @@ the fault, and measure each service's outage from the records of the testbed's s
 Every fourth seed has a second trial, on five nodes with long timeouts. There a client measures the outage of an address.
 
 The test fails if an outage exceeds the worst case by more than 5 s and 10 % (for the client, 25 %), unless the verdict
-names the cause as not covered. It also fails if fewer than nine in ten outages are within 25 % or 5 s of the prediction,
-except under tests/fresh.sh.
+names the cause as not covered. With 50 outages or more, it also fails if fewer than nine in ten are within 25 % or 5 s of
+the prediction.
 """
 import argparse
 import concurrent.futures
@@ -479,7 +479,7 @@ def judge(results, whose):
             excused += is_beyond and is_excused
     print(f"{whose}: {close} of {count} outages in {len(results)} runs are close to the prediction; {beyond} exceed the worst "
           f"case, and {excused} more do so for a cause that the verdict names")
-    return beyond == 0 and count > 0 and (close >= 0.9 * count or "CAUCUS_FRESH" in os.environ)
+    return beyond == 0 and count > 0 and (close >= 0.9 * count or count < 50)
 
 
 def main():

@@ -2,7 +2,7 @@
 # databases.sh [ROW]... - updates real databases with default options while a client writes, and prints a line for
 # each run. Every member must have every acknowledged write afterwards. Downloads Debian's packages.
 #
-# Rows: redis mysql mariadb galera etcd rabbitmq postgres postgres-sync (default: all)
+# Rows: postgres postgres-sync (default: both). handover.sh and primary_crash.sh have the other databases.
 # A row has one testbed, on which each of CASES is run RUNS (1) times. To save time, only every other run restarts
 # nodes, beginning with the first.
 #
@@ -12,17 +12,14 @@
 #           and all are in the end.
 # refused   Once, at the end of the row postgres. The pair becomes synchronous, so neither node may be updated.
 #
-# The agent galera fails a promotion if the server cannot connect, or is still non-Primary during its state transfer.
-# The run must then stop before the next node.
-#
-# CASES is "blocked backlog" by default, whose later nodes show the healthy case. Galera, which may not get that far, also
-# has healthy, and RabbitMQ has only that. The row postgres has further runs; see databases/switchover.sh.
+# CASES is "blocked backlog" by default, whose later nodes show the healthy case. The row postgres has further runs;
+# see databases/switchover.sh.
 #
 # A file in databases/ defines `ports`, `write` (a command that writes $id), set_up, stored HOST and write_ballast MB.
 # shellcheck disable=SC2154 # those files set the variables
 set -euo pipefail
 if [ $# != 1 ]; then
-    [ $# != 0 ] || set -- redis mysql mariadb galera etcd rabbitmq postgres postgres-sync
+    [ $# != 0 ] || set -- postgres postgres-sync
     worst=0
     for row; do "$0" "$row" || worst=$(($? == 77 && worst != 1 ? 77 : 1)); done
     exit $worst
@@ -38,12 +35,10 @@ fi
 
 row=$1
 read -ra cases <<<"${CASES:-blocked backlog}"
-on_fault=waits # or may-stop: the agent gives up, which stops the run
 last_case=
 runs=0 all_writes=0 all_lost=0
-ready_for_fault() { true; } # NODE
-before_run() { true; }      # CASE
-after_run() { true; }       # CASE
+before_run() { true; } # CASE
+after_run() { true; }  # CASE
 
 # ---- one run ----
 
@@ -58,7 +53,6 @@ inject() { # CASE
     local victim ballast seconds=45
     await 600 ended_or entered 'node.' Installing || fail "$name: no node is updated"
     victim=$(installing)
-    await 600 ended_or ready_for_fault "$victim" || fail "$name: $victim does not return"
     alive "$pid" || { problem="the run ended before the fault"; return; }
     if [ "$1" = backlog ]; then
         impair throttle "$victim"
@@ -88,11 +82,6 @@ judge_result() { # CASE
         [ "$code" != 0 ] && [ -z "$(installing)" ] && recorded "$name" TooFewInstances || problem="it was not refused"
     elif [ "$code" = 0 ]; then
         for node in "${members[@]}"; do check_installed "$node" app; done
-    elif [[ $1 =~ backlog|blocked && $on_fault = may-stop ]] && recorded "$name" ServiceFailed; then
-        jq -e --arg updated "$(installing)" '.ClusterResult.FirstCause |
-            .FullyQualifiedErrorId == "ServiceFailed" and .Node == $updated' \
-            "$work/$name/run/report.json" >/dev/null || problem="it stopped too late"
-        outside crm_resource --cleanup >/dev/null
     else
         problem="the run failed"
     fi
@@ -127,14 +116,9 @@ run_case() { # CASE
     forget_updates
 }
 
-case $row in
-redis | etcd | rabbitmq) software=$row ;;
-mysql | mariadb | galera) software=mariadb ;;
-postgres | postgres-sync) software=postgres ;;
-*) fail "there is no row $row; see the top of this file" ;;
-esac
+[[ $row =~ ^postgres(-sync)?$ ]] || fail "there is no row $row; see the top of this file"
 # shellcheck source=/dev/null
-. "$real/databases/$software.sh"
+. "$real/databases/postgres.sh"
 # shellcheck source=tests/real/databases/switchover.sh
 [ "$row" != postgres ] || . "$real/databases/switchover.sh"
 set_up

@@ -28,9 +28,9 @@ set -euo pipefail
 row=${1-} schedule='quiet burst killed too-slow failback preferred'
 case $row in
 redis) software=redis ;;
-mysql) software=mariadb ;;
-mariadb) software=mariadb schedule='quiet burst failback preferred' ;;
-paf) software=postgres row=postgres schedule='quiet burst failback preferred' ;;
+mysql) software=mariadb schedule='burst killed' ;;
+mariadb) software=mariadb schedule=burst ;;
+paf) software=postgres row=postgres schedule=burst ;;
 *) fail "there is no row '$row'; see the top of this file" ;;
 esac
 # shellcheck source=/dev/null

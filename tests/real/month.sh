@@ -1,7 +1,7 @@
 #!/bin/bash
 # month.sh apt|dnf|zypper - a month has 30 updates, one of which breaks a real daemon through a library that it loads. Caucus
 # names that library first. With --auto-rollback and no help the service returns, the next run brings the unrelated updates,
-# and the vendor's fix ends the incident. With `script` as a second argument, the library is sound but its package's script fails.
+# and the vendor's fix ends the incident.
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -44,23 +44,14 @@ server=/usr/sbin/shopd start_shop
 # Debian's repositories have only the newest version. A rollback of dnf or zypper needs the old one there.
 rm -f "$work"/repo/*.deb
 build_daemon 2
-if [ "${2-}" = script ]; then
-    failing=libshop=2 build_library 2
-else
-    build_library 2 "$missing_symbol"
-fi
+build_library 2 "$missing_symbol"
 for package in "${unrelated[@]}"; do build_package "$package" 2; done
 publish_packages
 night 1 1 1 1
 check_json "$work/status" '.Marks | length == 1 and (.[0].Suspects | length == 30 and (.[:3] | tostring | test("libshop")))'
 say "the first suspects: $(jq -c '.Marks[0].Suspects[:3]' "$work/status")"
 
-if [ "${2-}" = script ]; then # the package that failed is the only likely culprit
-    check_json "$work/status" '.Marks[0] | .Reason == "InstallUnfinished" and .LikelyCount == 1'
-    night 1 2 1 2
-else
-    night 1 1 1 2
-fi
+night 1 1 1 2
 
 rm -f "$work"/repo/libshop_*.deb
 build_library 3

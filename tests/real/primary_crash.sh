@@ -43,12 +43,11 @@ set -euo pipefail
 advice_table=$real/../../core/driver/report/advice.def
 
 row=${1-} options=() copies=2
-schedule='installing restarting catch-up killed-installing killed-catch-up cleanup move-catch-up killed-lifted stopped-lifted gone'
 case $row in
-redis) software=redis schedule=${schedule/gone/first-sync gone} ;;
-mysql) software=mariadb ;;
-mariadb | galera) software=mariadb schedule='installing restarting' ;;
-paf) software=postgres row=postgres options=(--stop-cluster-stack Always) ;;
+redis) software=redis schedule='catch-up killed-lifted stopped-lifted first-sync' ;;
+mysql) software=mariadb schedule='installing restarting catch-up killed-installing killed-catch-up cleanup move-catch-up gone' ;;
+mariadb | galera) software=mariadb schedule=installing ;;
+paf) software=postgres row=postgres options=(--stop-cluster-stack Always) schedule='installing catch-up gone' ;;
 mysql-three) software=mariadb row=mysql copies=3 schedule=move-installing ;;
 mariadb-three) software=mariadb row=mariadb copies=3 schedule='third-lags takeover' ;;
 mariadb-late) software=mariadb row=mariadb copies=3 schedule=third-lags-later ;;

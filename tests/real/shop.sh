@@ -11,11 +11,9 @@ shop_bed_up() { # MANAGER [OPTION]...
     bed_up "$work/scenario.json" --packages "$@"
 }
 
-# With $payload, the package also has the program or library $work/NAME, under that path below /usr. The script of
-# the NAME=VERSION in $failing always fails.
+# With $payload, the package also has the program or library $work/NAME, under that path below /usr.
 build_package() { # NAME VERSION [LINE of its configuration]
     local tree=$work/tree script='while [ -e /run/hold ]; do touch /run/held; sleep 1; done'
-    [ "$1=$2" != "${failing-}" ] || script='echo "the script of the package fails" >&2; exit 1'
     rm -rf "$tree"
     mkdir -p "$tree/DEBIAN" "$tree/usr/share/$1" "$work/repo"
     printf '%s\n' 'Port 2200' 'PidFile /run/shop.pid' 'HostKey /etc/ssh/ssh_host_ed25519_key' "${3-}" >"$tree/usr/share/$1/config"

@@ -5,7 +5,7 @@
 # node1 has no room in /boot, and node2 and node3 have a resync of DRBD between them: node1 is left as it is, and
 # nobody is drained before the resync is over.
 #
-# On Debian 12, in the long form on Debian 11 and 13 as well, or on CAUCUS_TESTBED_SUITE.
+# On Debian 12, in the long form on Debian 11 and 13, or on CAUCUS_TESTBED_SUITE.
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -85,7 +85,7 @@ on_suite() { # NAME
 
 top=$work
 suites=${CAUCUS_TESTBED_SUITE:-bookworm}
-[ -z "${CAUCUS_LONG-}" ] || suites="bullseye bookworm trixie"
+[ -z "${CAUCUS_LONG-}" ] || suites="bullseye trixie"
 for suite in $suites; do on_suite "$suite"; done
 work=$top
 say "all well"

@@ -263,7 +263,5 @@ int main(int argc, char **argv)
            "%u in one cluster\n",
            t.passes, t.refuted, t.fails, t.needed_overlap, t.missed, t.safe, t.false_alarms,
            t.not_replayed, t.defects, t.exceeded, t.bounded, t.runs, t.most_exceeded);
-    bool checks_rates = getenv("CAUCUS_FRESH") == NULL; /* see tests/fresh.sh */
-    return errors(&t) > 0 || (checks_rates && t.exceeded * 1000 > t.bounded) || t.passes == 0 ||
-           t.fails == 0;
+    return errors(&t) > 0 || t.exceeded * 1000 > t.bounded || t.passes == 0 || t.fails == 0;
 }

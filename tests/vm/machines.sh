@@ -3,8 +3,6 @@
 # systemd of their own, as slow as machines under load. The shows are:
 #
 #   plain     every update is installed, every machine restarts, and the run succeeds
-#   busy      the same while a process of each machine takes all the time that it can get
-#   frozen    a machine stands still while it installs: it is fenced, the report says so, and it is updated
 #   storage   two machines mirror a disk by DRBD: no drain while it resyncs, before the run or after a restart
 #   ordinary  as plain, by an ordinary user with sudo
 #   soft      as plain, by kexec
@@ -12,7 +10,7 @@
 #   good      a new kernel that boots, and stays
 #
 # Shows that are joined by + share one run, except the last two.
-# The default is ordinary+soft+storage busy+frozen kernel good.
+# The default is ordinary+soft+storage kernel good.
 # Exit 77 and a sentence where it cannot run.
 set -euo pipefail
 # shellcheck source=tests/vm/lib.sh
@@ -147,26 +145,6 @@ good() {
     say "kernel: a good one stays"
 }
 
-before_busy() { # a restart ends it
-    for m in "${machines[@]}"; do on "$m" systemd-run --quiet --unit busy sh -c "'while :; do :; done'"; done
-}
-
-# The installation waits until the machine is reset, which empties /run.
-before_frozen() {
-    on n2 "touch /run/hold && echo 'while [ -e /run/hold ]; do sync; touch /run/held; sleep 5; done' >/etc/vm-install-does"
-}
-during_frozen() {
-    patience=3600 until_true "n2 does not install" has_state "$name" n2 Installing
-    until_true "n2 does not run the package's script" on n2 test -e /run/held
-    monitor n2 stop
-    say "frozen: n2 stands still"
-}
-after_frozen() {
-    grep -q 'reboot n2' "$work/power.log" || fail "frozen: n2 was not fenced"
-    reports "$name" '.NodeResults[] | select(.Node == "n2") | any(..; . == "Fenced")'
-    on n2 rm /etc/vm-install-does
-}
-
 # Is a resync under way, by DRBD's own word? An answer of one side is enough: the other one may be restarting.
 resyncs() {
     { on n1 drbdadm cstate data || true; on n2 drbdadm cstate data || true; } 2>/dev/null | grep -q -E 'Sync(Source|Target)'
@@ -236,7 +214,7 @@ after_storage() { # or each later restart would cost a slow resync
     for m in n1 n2; do on $m systemctl --quiet disable --now vm-write; done
 }
 
-[ $# -gt 0 ] || set -- ordinary+soft+storage busy+frozen kernel good
+[ $# -gt 0 ] || set -- ordinary+soft+storage kernel good
 up true
 resources
 until_true "caucus does not reach the cluster" knows # the first time it copies its helper

@@ -1,5 +1,5 @@
 #!/bin/sh
-# sbd_node.sh COMMAND - the part of sbd.sh and watchdog.sh that runs on their virtual machines.
+# sbd_node.sh COMMAND - the part of sbd.sh that runs on its virtual machines.
 set -eu
 disk=/dev/disk/by-id/virtio-sbd
 [ -d /srv/originals ] || { echo "sbd_node.sh: only for the machines of sbd.sh; sbd could reset this one" >&2; exit 1; }
@@ -39,54 +39,6 @@ configure() {
     add_unit managed Requires corosync.service
     systemctl --quiet enable sbd corosync pacemaker
     systemctl start --no-block pacemaker 'site\x2dbound' site-part
-}
-
-# The service announces its start on the console. As a systemd unit, it would take half a minute to start here.
-add_web_agent() {
-    install -D /dev/stdin /usr/lib/ocf/resource.d/site/web <<'END'
-#!/bin/sh
-case $1 in
-start) : >/run/web && echo web has started >/dev/ttyS0 ;;
-stop) rm -f /run/web ;;
-monitor) [ -e /run/web ] || exit 7 ;;
-meta-data) echo '<resource-agent name="web"><version>1.0</version><parameters/><actions/></resource-agent>' ;;
-*) exit 3 ;;
-esac
-END
-}
-
-# Only n2 ever fails, so the QDevice's server can run on n1, which saves a third machine. The stack does not start
-# at boot, so a node that was reset stays away until it counts as fenced, however fast it boots.
-configure_diskless() {
-    write_corosync_conf 20000 'device {
-        model: net
-        votes: 1
-        timeout: 20000
-        net {
-            host: 10.77.0.11
-            algorithm: ffsplit
-            tls: off
-        }
-    }'
-    echo SBD_WATCHDOG_TIMEOUT=45 >>/etc/default/sbd
-    add_web_agent
-    systemctl --quiet enable sbd
-    if [ "$(uname -n)" = n1 ]; then
-        echo 'COROSYNC_QNETD_OPTIONS="-s off"' >>/etc/default/corosync-qnetd
-        systemctl start corosync-qnetd
-    fi
-}
-
-start_diskless() { systemctl start --no-block corosync-qdevice pacemaker; }
-
-add_diskless_resources() {
-    cibadmin --modify --allow-create --scope configuration --xml-text "<configuration>
-        <crm_config><cluster_property_set id='fencing'>
-            <nvpair id='fencing-timeout' name='stonith-timeout' value='300s'/>
-            <nvpair id='fencing-watchdog' name='stonith-watchdog-timeout' value='90s'/>
-        </cluster_property_set></crm_config>
-        <resources><primitive id='web' class='ocf' provider='site' type='web'/></resources>
-        <constraints><rsc_location id='web-on-n2' rsc='web' node='n2' score='100'/></constraints></configuration>"
 }
 
 add_resources() {

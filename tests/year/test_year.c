@@ -268,7 +268,6 @@ static bool blames_precisely(const struct year_counts *counts)
 static bool has_passed(const struct series *series)
 {
     uint32_t failed = series->crashes.years, too_often = 0;
-    bool checks_rates = getenv("CAUCUS_FRESH") == NULL; /* see tests/fresh.sh */
 
     for (unsigned reason = 0; reason < REASONS; reason++) {
         too_often += series->findings[YEAR_TOO_OFTEN][reason].years;
@@ -276,14 +275,11 @@ static bool has_passed(const struct series *series)
             failed += series->findings[finding][reason].years;
         }
     }
-    if (checks_rates && too_often > (series->years + TOO_OFTEN_YEARS - 1) / TOO_OFTEN_YEARS) {
+    if (too_often > (series->years + TOO_OFTEN_YEARS - 1) / TOO_OFTEN_YEARS) {
         failed += too_often;
     }
     if (failed > 0) {
         printf("  FAILED: %u years have a finding in capitals\n", failed);
-    }
-    if (!checks_rates) {
-        return failed == 0;
     }
     if ((series->kind == YEAR_ROLLBACK || series->kind == YEAR_CANARY) &&
         series->years >= YEARS_LEAST) {

@@ -1,6 +1,5 @@
 #!/bin/sh
 # The Ansible collection on three paper clusters, one in each ring. The long form has further plays, and
-# tests/real/rings.sh adds sshd, sudo and Pacemaker's daemons.
 # shellcheck disable=SC2016 # other programs expand these
 . tests/cli/paper_rings.sh
 add_pair stage staging
@@ -96,64 +95,61 @@ refuses 'paper .*ServiceFailed' --limit production
 echo "a limit must not divide a cluster"
 refuses p2 --limit p1
 
-if [ "${CAUCUS_LONG-}" = 1 ]; then
-    wording_part long # tests/update_wording.sh cli.ansible_long rewrites it
-    echo "a rollback stops the later rings, until a run succeeds"
-    roll_back paper
-    refuses 'paper ' --limit staging
-    release app 4
-    release tls 3
-    plays 0 'changed app=4 tls=3' --limit test
+echo "a rollback stops the later rings, until a run succeeds"
+roll_back paper
+refuses 'paper ' --limit staging
+release app 4
+release tls 3
+plays 0 'changed app=4 tls=3' --limit test
 
-    echo "a version that has left the archive is not replaced by a newer one"
-    release app 5
-    plays 0 'changed tls=3' --limit staging
-    expect_json "$home/results" '.[0].left_out | any(contains("app=4"))'
-    plays 0 'changed app=5, changed app=5' --limit '!production'
+echo "a version that has left the archive is not replaced by a newer one"
+release app 5
+plays 0 'changed tls=3' --limit staging
+expect_json "$home/results" '.[0].left_out | any(contains("app=4"))'
+plays 0 'changed app=5, changed app=5' --limit '!production'
 
-    echo "a service that fails later stops the rings, and what is rolled back then stays unapproved"
-    cp "$paper/cib" "$tmp/cib"
-    sed -i 's/\(name="migration-threshold" value=\)"1"/\1"99"/' "$paper/cib"
-    sleep 1 # Pacemaker records whole seconds
-    for _ in 1 2; do converge --op-inject web_monitor_10000@n1=7; done
-    refuses 'paper .*web' --limit production
-    cp "$tmp/cib" "$paper/cib"
-    roll_back paper --nodes n1,n2
-    release app 6
-    plays 0 'changed app=6, changed tls=3' --limit '!staging'
-    fleet_has app '6 6 5 5 2 2'
+echo "a service that fails later stops the rings, and what is rolled back then stays unapproved"
+cp "$paper/cib" "$tmp/cib"
+sed -i 's/\(name="migration-threshold" value=\)"1"/\1"99"/' "$paper/cib"
+sleep 1 # Pacemaker records whole seconds
+for _ in 1 2; do converge --op-inject web_monitor_10000@n1=7; done
+refuses 'paper .*web' --limit production
+cp "$tmp/cib" "$paper/cib"
+roll_back paper --nodes n1,n2
+release app 6
+plays 0 'changed app=6, changed tls=3' --limit '!staging'
+fleet_has app '6 6 5 5 2 2'
 
-    echo "what a failed run has installed beside an incident is approved once the ring is in order"
-    release app 6.1 broken
-    plays 2 'fatal app=6.1' --limit test
-    roll_back paper
-    release tls 4
-    plays 2 'fatal tls=4' --limit test
-    release app 6.2
-    plays 0 'changed app=6.2, changed app=6.2 tls=4' --limit '!production'
+echo "what a failed run has installed beside an incident is approved once the ring is in order"
+release app 6.1 broken
+plays 2 'fatal app=6.1' --limit test
+roll_back paper
+release tls 4
+plays 2 'fatal tls=4' --limit test
+release app 6.2
+plays 0 'changed app=6.2, changed app=6.2 tls=4' --limit '!production'
 
-    echo "the other node answers for one that is down, and a ring whose clusters are ignored approves nothing"
-    cp "$paper/cib" "$paper/members" "$tmp/"
-    dies n1
-    refuses 'paper .*n1' --limit staging
-    refuses 'ring test' --limit staging -e '{"caucus_ignore": ["paper"]}'
-    : >"$paper/members"
-    refuses 'paper .*n2' --limit staging
-    cp "$tmp/cib" "$tmp/members" "$paper/"
+echo "the other node answers for one that is down, and a ring whose clusters are ignored approves nothing"
+cp "$paper/cib" "$paper/members" "$tmp/"
+dies n1
+refuses 'paper .*n1' --limit staging
+refuses 'ring test' --limit staging -e '{"caucus_ignore": ["paper"]}'
+: >"$paper/members"
+refuses 'paper .*n2' --limit staging
+cp "$tmp/cib" "$tmp/members" "$paper/"
 
-    echo "after a failed update, no further cluster of the same ring begins"
-    release app 7 broken
-    printf '%s\n' '[both:children]' paper stage >>"$home/inventory"
-    plays 2 'fatal app=7, fatal' -e caucus_rings=both --forks 1
+echo "after a failed update, no further cluster of the same ring begins"
+release app 7 broken
+printf '%s\n' '[both:children]' paper stage >>"$home/inventory"
+plays 2 'fatal app=7, fatal' -e caucus_rings=both --forks 1
 
-    echo "mistakes in the inventory"
-    refuses 'ssh arguments' --limit prod -e caucus_rings=production -e 'ansible_ssh_extra_args=-J{{inventory_hostname}}'
-    refuses 'password' --limit prod -e caucus_rings=production -e 'ansible_become_password={{inventory_hostname}}'
-    refuses ' su$' --limit prod -e caucus_rings=production -e ansible_become_method=su
-    refuses 'prod.json' --limit prod -e caucus_rings=production -e 'ansible_host=elsewhere.{{inventory_hostname}}'
-    plays 2 fatal --limit prod -e caucus_rings=tset,production
-    expect_no_match "$tmp/ssh-calls" .
-fi
+echo "mistakes in the inventory"
+refuses 'ssh arguments' --limit prod -e caucus_rings=production -e 'ansible_ssh_extra_args=-J{{inventory_hostname}}'
+refuses 'password' --limit prod -e caucus_rings=production -e 'ansible_become_password={{inventory_hostname}}'
+refuses ' su$' --limit prod -e caucus_rings=production -e ansible_become_method=su
+refuses 'prod.json' --limit prod -e caucus_rings=production -e 'ansible_host=elsewhere.{{inventory_hostname}}'
+plays 2 fatal --limit prod -e caucus_rings=tset,production
+expect_no_match "$tmp/ssh-calls" .
 
 expect_no_match "$tmp/passwords" paper.json # the next play has a password for all clusters
 

@@ -1,6 +1,5 @@
 #!/bin/sh
 # The size of a live CIB: a large one works, `check` warns before the limit, and a refusal names it.
-# tests/real/large_cib.sh has 16 nodes and 2,000 resources.
 . tests/cli/paper.sh
 cluster 2 "$(primitive a)"
 rm "$paper/bin/cibadmin"

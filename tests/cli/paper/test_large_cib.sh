@@ -1,6 +1,6 @@
 #!/bin/sh
 # A CIB above 1 MiB is trimmed on the node, and a run on it decides as on a small one. The size comes from a
-# description here; tests/real/large_cib.sh has 2,000 resources.
+# description.
 . tests/cli/paper.sh
 padding=$(head -c 1100000 /dev/zero | tr '\0' x)
 cluster 3 "<group id='größe' description='$padding'>$(primitive disk)$(primitive web)</group>$(primitive pinned)

@@ -1,9 +1,9 @@
 #!/bin/sh
 # A run with records of many megabytes is taken over, stored, listed, shown and exported, and nothing travels twice.
-# By default few nodes get updates with long descriptions; tests/real/minor_release.sh has the real size.
+# Few nodes and long descriptions make those records cheaply.
 . tests/cli/paper_packages.sh
 command -v perl >/dev/null || { echo "perl is missing" && exit 77; }
-nodes=${LARGE_NODES:-3} updates=${LARGE_UPDATES:-600}
+nodes=3 updates=600
 
 # An ssh that counts the bytes of files, and that breaks off at lines with the pattern in $tmp/break.
 mkdir "$tmp/bin"
@@ -31,7 +31,7 @@ stored() { # NODE
 }
 
 cluster_with_repo "$nodes"
-yes 'größer ' | tr -d '\n' | head -c $((${LARGE_DESCRIPTION:-4000} / 9 * 9)) >"$paper/description"
+yes 'größer ' | tr -d '\n' | head -c $((4000 / 9 * 9)) >"$paper/description"
 seq -f 'python3-package-number%g 3.9.21-2.el9_6.x86_64' "$updates" >"$paper/repo"
 dies_at "n$nodes" --out "$tmp/first"
 moved sent $(($(wc -c <"$tmp/first/records.ndjson") * nodes * 3 / 2)) "first coordinator"

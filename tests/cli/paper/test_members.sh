@@ -1,7 +1,7 @@
 #!/bin/sh
 # Plain clones that keep data: which are at risk, and what their members' answers decide [SPEC 9.16]. The clients only
 # shellcheck disable=SC2119,SC2120 # until_logged passes options to the helpers
-# repeat an answer from a file here; tests/real/databases.sh and tests/cli/etcd.sh run the servers.
+# repeat an answer from a file here; tests/cli/rabbitmq.sh and tests/cli/etcd.sh run the servers.
 . tests/cli/paper_check.sh
 mask_wording 's/ \(.*\)//' # why a service is not measured depends on which nodes have answered
 

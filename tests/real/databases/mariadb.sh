@@ -43,8 +43,7 @@ END
 set_up_galera() {
     local group
     group=gcomm://$(seq -s , -f node%g "$galera_members")
-    ports=(4444 4567 4568) on_fault=may-stop
-    read -ra cases <<<"${CASES:-healthy backlog blocked}"
+    ports=(4444 4567 4568)
     create_servers "$galera_members" wsrep_on=ON wsrep_provider=/usr/lib/galera/libgalera_smm.so wsrep_provider_options=gcache.size=64M \
         "wsrep_cluster_address=$group" innodb_autoinc_lock_mode=2
     add_clone galera "promotable=true promoted-max=$galera_members ordered=true" "wsrep_cluster_address=$group"

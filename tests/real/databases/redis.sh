@@ -7,8 +7,6 @@ stored() { outside sh -c "timeout 10 $redis -h $1 smembers commits"; }
 write_ballast() {
     outside sh -ec "for i in \$(seq $1); do head -c 1000000 /dev/urandom | $redis -h $address -x set ballast; done"
 }
-# The agent's start waits for the first copy, so only a later fault needs the guard.
-ready_for_fault() { entered "$1" Resuming && is_replicating "$1"; }
 is_replicating() { replication_info "$1" | grep master_link_status:up; }    # NODE
 replication_info() { outside sh -c "timeout 5 $redis -h $1 info replication"; } # NODE
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # caucus is lib.sh's
-# units.sh - what systemd does with Patroni's unit. The testbed's stand-in and the real systemd pass the same checks.
+# units.sh - what systemd does with Patroni's unit.
 
 expect() { # OUTPUT COMMAND...
     local output
