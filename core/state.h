@@ -277,6 +277,7 @@ struct cau_node_mark {
 /* What this coordinator has seen happen to the node's services [SPEC 9.17, 9.18]. */
 struct cau_node_events {
     cau_msec failed_at;           /* as in the facts */
+    cau_msec old_failure_at;      /* of the last one before the run worked on the node, or 0 */
     uint32_t failed_service;      /* the last one that has failed its monitor once, or 0 */
     uint32_t earlier_service;     /* the one before that, or 0 */
     uint32_t unstable_service;    /* kept failing before the run changed the node, or 0 */

@@ -50,6 +50,8 @@ struct cau_node_facts {
                          * may be 0 unless the policy has a soak or CAU_CANARY_AUTO */
     cau_msec fenced_at; /* when the cluster last switched it off, UTC; 0 = not known to have */
     cau_msec monitor_failed_at; /* of monitor_failed, by the cluster's clock; 0 = not known */
+    cau_msec second_failed_at;  /* likewise, of the service that has failed before it */
+    cau_msec third_failed_at;   /* and of the one before that */
     cau_msec failing_at;        /* likewise, of the latest failure of failing_service */
     cau_msec ban_review_at;  /* a ban or `awaits_proof` may change then without any event; or 0 */
     uint32_t node;           /* index in the plan */
@@ -126,7 +128,7 @@ struct cau_node_facts {
     bool fencing_failed;     /* it is not clean, and the latest attempt to fence it has failed */
     bool blocked;            /* a service has failed on it, and Pacemaker waits for a cleanup */
     bool inhibited;          /* a program on it blocks a shutdown [SPEC 2.16] */
-    uint8_t failed_services; /* how many could be monitor_failed, up to UINT8_MAX */
+    uint8_t zero[1];         /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns whether the node has a former primary, whose last writes may exist only there. */

@@ -156,7 +156,7 @@ caucus_test_long(verify.policy_check 300 RUN verify/advice/policy_check.py
     COVERS sim/cmd/policy/ sim/study/assess/ sim/study/tune/change tests/verify/advice/)
 caucus_test_long(year.year_long 600 GATE RUN year.year COVERS ${decisions} sim/world/services/marks tests/year/)
 
-# Slow tests on paper clusters and in the simulator. CI has another one of each kind.
+# Slow tests on paper clusters and in the simulator.
 set(advice ${run}/account/ core/driver/report/ ${run}/marks/advise)
 caucus_test_long(cli.advice_options 50 COVERS ${advice})
 caucus_test_long(cli.advice_release 60 COVERS ${advice})
@@ -181,7 +181,7 @@ caucus_test_long(cli.marks 90 COVERS ${incidents} ${marks})
 caucus_test_long(cli.members 60 COVERS ${replication} ${node}/replication/ core/services/budget)
 caucus_test_long(cli.not_rejoined 70 COVERS core/node/down core/node/restart ${restart})
 caucus_test_long(cli.one_answer 70 COVERS sim/cmd/ sim/study/)
-caucus_test_long(cli.outdated_copy 200
+caucus_test_long(cli.outdated_copy 200 GATE
     COVERS core/services/copies core/services/succession core/run/bans ${coordinator}/services/copies
            ${coordinator}/bans ${node}/copies/ tests/cli/paper_copies.sh)
 caucus_test_long(cli.outdated_mirror 50 COVERS ${marks} ${node}/apt/)

@@ -424,8 +424,8 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
         if (node->error == CAU_WHY_NONE && !node->stored.stopped) {
             cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
         }
-        /* It was lost before, and had only come back to end that attempt. Each return may have it
-         * fenced again [SPEC 3.2]. */
+        /* A node that resumes without a turn was lost in this attempt before. A retry could go on
+         * forever, since each return may have the node fenced again [SPEC 3.2]. */
         node->stored.no_retry |= node->state == CAU_NODE_RESUMING && !node->epoch.in_turn;
         node->epoch.dropped = true;
         core->lock.tell = true;

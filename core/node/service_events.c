@@ -25,7 +25,7 @@ static bool is_new_failure(const struct cau_core *core, struct cau_node *node)
         return false;
     }
     if (!cau_was_worked_on(node)) {
-        seen->failed_at = cau_msec_max(seen->failed_at, at);
+        seen->old_failure_at = seen->failed_at = cau_msec_max(seen->failed_at, at);
         /* A service that has reached its migration threshold everywhere cannot fail any more. */
         if ((node->facts.monitor_repeated && at >= core->start - CAU_OBSERVATION_MS) ||
             (node->facts.still_down && !node->facts.failed_at_start)) {
@@ -81,6 +81,14 @@ static bool has_hidden_failure(const struct cau_node *node)
     uint32_t service = node->facts.also_failed;
     return service != 0 && service != seen->failed_service && service != seen->earlier_service &&
            !seen->repeated && cau_was_worked_on(node);
+}
+
+/* Returns whether three services have newly failed, however many of them one view has hidden. */
+static bool has_third_failure(const struct cau_core *core, const struct cau_node *node)
+{
+    cau_msec at = node->facts.third_failed_at;
+    return node->events.failed_service != 0 && at > node->events.old_failure_at &&
+           at >= core->start - CLOCK_TOLERANCE_MS;
 }
 
 static void count_failure(struct cau_core *core, struct cau_node *node, uint32_t service,
@@ -151,8 +159,7 @@ void cau_service_events_advance(struct cau_core *core, struct cau_node *node,
     if (is_new && !node->events.repeated) {
         count_failure(core, node, node->facts.monitor_failed, ret);
     }
-    /* The facts name two services at most. A third one stops the run, whichever it is. */
-    node->events.repeated |= node->events.failed_service != 0 && node->facts.failed_services >= 3;
+    node->events.repeated |= has_third_failure(core, node);
     if (node->facts.change != CAU_WHY_NONE && !was_reported(node, &node->facts)) {
         report_change(core, node, ret);
     }

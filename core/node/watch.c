@@ -259,6 +259,7 @@ static void update_doubt(struct cau_core *core, struct cau_node *node)
     if (node->epoch.doubt_reported == CAU_WHY_OTHER_NODE_UNCLEAN &&
         cau_recovery_obstacle(core, node) == CAU_WHY_NONE) {
         node->epoch.doubt_since = CAU_NEVER; /* the repair can begin only now [SPEC 9.21] */
+        node->epoch.repaired_ms = 0;
     }
     cau_watch_set_doubt(core, node, find_doubt(core, node));
     bool counts = node->epoch.doubt != CAU_DOUBT_NONE && cau_view_obstacle(core) == CAU_WHY_NONE;

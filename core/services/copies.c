@@ -123,17 +123,20 @@ bool cau_drain_hands_over_to(const struct cau_copies *copies, uint32_t drained, 
            !cau_drain_bans_copy(copies, drained, index, false);
 }
 
-/* Returns whether a node that is gone may have had the last primary. That is open only for a
- * service whose outdated copies have no ban beside a primary. */
+/* Returns whether the last primary may have been on a node that is gone, or that an administrator
+ * has banned. That is open only for a service whose outdated copies have no ban beside a primary.
+ */
 static bool may_have_lost_primary(const struct cau_copies *copies)
 {
-    for (uint32_t i = 0; i < copies->count && !has_protection(copies, CAU_PROTECT_BAN); i++) {
+    uint32_t allowed = 0;
+    bool is_any_gone = false;
+    for (uint32_t i = 0; i < copies->count; i++) {
         const struct cau_copy *copy = &copies->list[i];
-        if (!copy->online && !copy->is_excluded && !cau_ban_is_in_force(copy->ban)) {
-            return true;
-        }
+        allowed += !copy->is_excluded;
+        is_any_gone |= !copy->online && !copy->is_excluded && !cau_ban_is_in_force(copy->ban);
     }
-    return false;
+    bool is_any_banned = allowed < copies->count && allowed < copies->service->configured;
+    return !has_protection(copies, CAU_PROTECT_BAN) && (is_any_gone || is_any_banned);
 }
 
 enum cau_hold cau_drain_holds_copy(const struct cau_copies *copies, uint32_t drained)

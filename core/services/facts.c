@@ -56,6 +56,10 @@ static void add_failed_monitor(struct cau_node_facts *facts, const struct cau_se
                                const struct cau_service_history *history)
 {
     cau_msec at = time_of_failure(history);
+    cau_msec earlier = cau_msec_min(at, facts->monitor_failed_at);
+    facts->third_failed_at =
+        cau_msec_max(facts->third_failed_at, cau_msec_min(earlier, facts->second_failed_at));
+    facts->second_failed_at = cau_msec_max(facts->second_failed_at, earlier);
     if (facts->monitor_failed == 0 || at > facts->monitor_failed_at) {
         facts->monitor_failed = service->id;
         facts->monitor_failed_at = at;
@@ -76,9 +80,6 @@ void cau_facts_add_failure(struct cau_node_facts *facts, const struct cau_servic
                 at > facts->monitor_failed_at ? facts->monitor_failed : service->id;
         }
         add_failed_monitor(facts, service, history);
-        if (facts->failed_services < UINT8_MAX) {
-            facts->failed_services++;
-        }
     } else if (history->added && history->failures.kind != CAU_FAILURE_NONE && service->serves) {
         cau_facts_add_change(facts, CAU_WHY_SERVICE_ADDED, service->id);
     }

@@ -235,7 +235,7 @@ void cau_incidents_add(const struct cau_incidents *store, struct cau_incident *i
     struct cau_incident *earlier = cau_incident_of(store, update);
     bool stays = false;
     if (blamed && earlier != NULL && earlier != incident && earlier->failures > 0) {
-        /* Otherwise the other service alone could acquit it [SPEC 10.9]. */
+        /* In the new incident, a working second service would acquit the suspect [SPEC 10.9]. */
         stays = earlier->cause.service != 0 && incident->cause.service != 0 &&
                 earlier->cause.service != incident->cause.service &&
                 cau_suspect_is_likely(store, update);

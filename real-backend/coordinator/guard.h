@@ -128,6 +128,9 @@ char *guard_note_print(const struct guard *guard, const struct snapshot_node *no
 /* Fills guard->notes. */
 void guard_notes_parse(struct guard *guard);
 
+/* Returns whether a service was added after that note was written, by whichever run. */
+bool guard_note_predates(const char *note, const struct service *service);
+
 /* ---- guard_migration.c ---- */
 
 /* Appends the note's word about live migrations, and parses what follows its sign. */

@@ -36,8 +36,17 @@ void checker_violation(struct sim_checker *c, sim_nsec at, const char *format, .
     if (c->violations++ == 0) {
         memcpy(c->first, message, sizeof message);
     }
-    if (sim_checker_names_harm(message) && c->harmful++ == 0) {
+    if (!sim_checker_names_harm(message)) {
+        return;
+    }
+    if (c->harmful++ == 0) {
         memcpy(c->first_harm, message, sizeof message);
+    }
+    char label[8];
+    size_t end = strlen(c->harm_rules);
+    snprintf(label, sizeof label, " %.*s:", (int)strcspn(message + used, ":"), message + used);
+    if (strstr(c->harm_rules, label) == NULL) {
+        snprintf(c->harm_rules + end, sizeof c->harm_rules - end, "%s", label);
     }
 }
 
@@ -422,6 +431,11 @@ const char *sim_checker_first(const struct sim_checker *c)
 const char *sim_checker_first_harm(const struct sim_checker *c)
 {
     return c->first_harm;
+}
+
+const char *sim_checker_harm_rules(const struct sim_checker *c)
+{
+    return c->harm_rules;
 }
 
 uint32_t sim_checker_defects(const struct sim_checker *c)

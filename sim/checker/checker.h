@@ -59,8 +59,12 @@ const char *sim_checker_first(const struct sim_checker *checker);
 const char *sim_checker_first_harm(const struct sim_checker *checker);
 bool sim_checker_names_harm(const char *message);
 
-/* The same for the violations that void a plan or a study: any by another tool, and those about
- * harm by the core. The core's other disagreements with the checker are for the swarm to find. */
+/* Returns the label of each rule about harm that was broken, as in " S17: S94:". */
+const char *sim_checker_harm_rules(const struct sim_checker *checker);
+
+/* The count and the first of the violations that void a plan or a study: any by another tool, and
+ * those about harm by the core. The core's other disagreements with the checker are for the swarm
+ * to find. */
 uint32_t sim_checker_defects(const struct sim_checker *checker);
 const char *sim_checker_first_defect(const struct sim_checker *checker);
 

@@ -365,6 +365,7 @@ struct sim_checker {
     uint32_t look_backs; /* see sim_checker_look_backs; the digest ends before this */
     struct sim_checker_counts counts;
     char first[256], first_harm[256];
+    char harm_rules[48];
 };
 
 /* Counts one application of a rule, and returns whether a violation has to be reported. */

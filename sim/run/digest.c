@@ -28,12 +28,15 @@ static void rewrite_node(struct cau_node *node, const struct cau_core *core, cau
         node->attempt.refused_since = 0; /* its next drain belongs to a new attempt */
     }
     node->score_due_at = cau_msec_max(node->score_due_at, core->now);
-    cau_msec *running[] = {
-        &node->queue.timer,           &node->step.limit,           &node->step.blocked_since,
-        &node->step.inactive_since,   &node->step.unmanaged_since, &node->step.obstacle_since,
-        &node->attempt.refused_since, &node->epoch.not_now_since,  &node->epoch.deferred_until,
-        &node->epoch.doubt_since,     &node->score_due_at,         &node->facts.monitor_failed_at,
-        &node->facts.failing_at,      &node->events.failed_at,     &node->facts.ban_review_at};
+    cau_msec *running[] = {&node->queue.timer,           &node->step.limit,
+                           &node->step.blocked_since,    &node->step.inactive_since,
+                           &node->step.unmanaged_since,  &node->step.obstacle_since,
+                           &node->attempt.refused_since, &node->epoch.not_now_since,
+                           &node->epoch.deferred_until,  &node->epoch.doubt_since,
+                           &node->score_due_at,          &node->facts.monitor_failed_at,
+                           &node->facts.failing_at,      &node->events.failed_at,
+                           &node->facts.ban_review_at,   &node->facts.second_failed_at,
+                           &node->facts.third_failed_at, &node->events.old_failure_at};
     struct sim_times fencing;
     cau_msec start = core->start, *past[PAST_TIMES];
     for (size_t i = 0; i < ARRAY_SIZE(running); i++) {

@@ -341,12 +341,15 @@ static void rewrite_fact_times(const struct reader *reader, uint32_t node)
         *times[i] = delivered ? -1 : *times[i];
         sim_time_shift(times[i], sim_core_time(reader->world));
     }
-    sim_time_shift(&flying(copy)[row].monitor_failed_at, sim_core_time(reader->world));
-    sim_time_shift(&known(copy)[row].monitor_failed_at, sim_core_time(reader->world));
-    sim_time_shift(&flying(copy)[row].failing_at, sim_core_time(reader->world));
-    sim_time_shift(&known(copy)[row].failing_at, sim_core_time(reader->world));
-    sim_time_shift(&flying(copy)[row].ban_review_at, sim_core_time(reader->world));
-    sim_time_shift(&known(copy)[row].ban_review_at, sim_core_time(reader->world));
+    struct cau_node_facts *both[] = {&flying(copy)[row], &known(copy)[row]};
+    for (size_t i = 0; i < ARRAY_SIZE(both); i++) {
+        cau_msec *others[] = {&both[i]->monitor_failed_at, &both[i]->second_failed_at,
+                              &both[i]->third_failed_at, &both[i]->failing_at,
+                              &both[i]->ban_review_at};
+        for (size_t k = 0; k < ARRAY_SIZE(others); k++) {
+            sim_time_shift(others[k], sim_core_time(reader->world));
+        }
+    }
 }
 
 /* How many baselines were written before that place in the world's sequence. */

@@ -72,13 +72,14 @@ static uint32_t destination(const struct sim_world *w, uint32_t place, uint32_t 
     return to;
 }
 
-/* Returns the replica that a place promotes as its `index`th: the one on that node, if any is. */
-static uint32_t promoted_in(const struct sim_world *w, uint32_t place, uint32_t index)
+/* Returns the instance that `actual` has on the node of one that a place names, or else that one.
+ */
+static uint32_t stand_in(const struct sim_world *w, const uint32_t *actual, uint32_t place,
+                         uint32_t named)
 {
-    const struct scenario_place *p = &w->scenario->places[place];
-    const uint32_t *actual = place == w->place ? wishes(w) : supposed(w);
-    uint32_t named = p->promoted[index];
-    uint32_t found = find_instance(w->scenario, actual, named, p->at[named]);
+    const struct scenario *s = w->scenario;
+    uint32_t found =
+        s->roles[named].clone ? find_instance(s, actual, named, s->places[place].at[named]) : NONE;
 
     return found != NONE ? found : named;
 }
@@ -89,7 +90,7 @@ bool sim_placement_promotes(const struct sim_world *w, uint32_t place, uint32_t 
         uint32_t named = w->scenario->places[place].promoted[i];
 
         if (w->scenario->roles[named].service == w->scenario->roles[role].service &&
-            promoted_in(w, place, i) == role) {
+            stand_in(w, place == w->place ? wishes(w) : supposed(w), place, named) == role) {
             return true;
         }
     }
@@ -274,10 +275,11 @@ static void follow(struct sim_world *w, const struct scenario_move *move, bool e
         }
     }
     for (uint32_t i = 0; move != NULL && exact && i < move->restart_count; i++) {
-        struct role *r = &roles(w)[move->restarts[i]];
+        uint32_t role = stand_in(w, wishes(w), move->to, move->restarts[i]);
+        struct role *r = &roles(w)[role];
 
         r->restart |= r->state == SIM_ROLE_RUNNING;
-        sim_set_add(restless(w), move->restarts[i]);
+        sim_set_add(restless(w), role);
     }
 }
 

@@ -8,6 +8,7 @@ case $#:${1-} in
 0: | [12]:--old) echo "usage: tests/bench/with_builds.sh [--old COMMIT] COMMAND..." >&2 && exit 64 ;;
 esac
 
+sh tests/install.sh bench
 if [ "$1" = --old ]; then
     logs=build-old/$2
     if [ ! -e "$logs/complete" ]; then

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Only a broken invariant about harm keeps a plan from being ready.
+# Only a broken invariant about harm keeps a plan from being ready. Open findings of the swarm supply the breaches.
 . tests/lib/checks.sh
 PATH=$PATH:/usr/sbin
 command -v crm_simulate >/dev/null || { echo "Pacemaker's command-line tools are missing" && exit 77; }

@@ -65,7 +65,7 @@ static const struct setting settings[] = {
     FACT(mark_checks, NULL) FACT(suspects, &suspects_words) FACT(evidence, &evidence_words)
     FACT(evidence_service, NULL) FACT(instance_lost, NULL) FACT(old_kernel, NULL)
     FACT(shut_down, NULL) FACT(services, NULL) FACT(monitor_failed, NULL)
-    FACT(also_failed, NULL) FACT(failed_services, NULL)
+    FACT(also_failed, NULL) FACT(second_failed_at, NULL) FACT(third_failed_at, NULL)
     FACT(monitor_failed_at, NULL) FACT(still_down, NULL) FACT(change, &cau_words_reason)
     FACT(changed_service, NULL) FACT(mark_by_monitor, NULL) FACT(mark_deleted, NULL)
     FACT(mark_doubtful, NULL) FACT(monitor_repeated, NULL) FACT(failing_service, NULL)

@@ -11,6 +11,7 @@
 # failback   The primary moves back by --failback-mode Immediate.
 # preferred  It moves back by a constraint, as soon as its node has lifted its ban.
 #
+# The row redis has all cases, and the others only those in which their databases differ.
 # The cases killed and too-slow need a long pause. PostgreSQL needs none, and mariadb's replication is semi-synchronous.
 # shellcheck disable=SC2034,SC2154 # variables are shared with the files in databases/
 set -euo pipefail

@@ -36,7 +36,9 @@ class History:
         return attempts[-1].result if attempts else "not run"
 
     def expected_seconds(self, test: Test) -> float:
-        """Returns the duration of the test's last pass, or else the registered one."""
+        """Returns the duration of the test's last pass, or else the registered one. One that was skipped will be again."""
+        if self.result(test.name) == "skipped":
+            return self.attempts(test.name)[-1].seconds
         passes = [attempt.seconds for attempt in self.attempts(test.name) if attempt.result == "passed"]
         return passes[-1] if passes else test.seconds
 

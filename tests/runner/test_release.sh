@@ -56,6 +56,8 @@ want "the log must be kept" grep -q 'the evidence' $state/a.fails/1.log
 want "the test's packages must be installed" [ -e $state/install-extra.log ]
 release 77 minutes
 attempts a.skips 'skipped skipped'
+release 0 --list minutes
+row 'a.skips | minutes | 0:00:00' # so it uses up no budget
 
 # A failure is repeated at the next commit, and a pass only on request.
 release 1 a.passes a.fails

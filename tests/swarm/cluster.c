@@ -2,7 +2,7 @@
  * refuses it, so the tables need not know which keys go together. */
 #include "tests/swarm/cluster.h"
 
-#include "core/util/alloc.h"
+#include "core/util/process.h"
 #include "scenarios/format/plan.h"
 #include "tests/swarm/draft/draft.h"
 
@@ -72,19 +72,17 @@ static bool can_run(const struct scenario *scenario, char **reterr_why)
 
 static struct scenario *capture_ordinary(uint64_t number, char **ret_text)
 {
-    char *command = xasprintf("tests/swarm/ordinary.py %" PRIu64, number), *why = NULL;
-    FILE *output = popen(
-        command, "r"); // NOLINT(cert-env33-c,bugprone-command-processor): only a number is added
-    size_t size = 0;
-    *ret_text = NULL;
-    ssize_t length = output != NULL ? getline(ret_text, &size, output) : -1;
-    struct scenario *scenario =
-        length > 0 ? scenario_read(*ret_text, (size_t)length, NULL, &why) : NULL;
-    if (output == NULL || pclose(output) != 0 || scenario == NULL) {
-        fprintf(stderr, "%s gives no scenario%s%s\n", command, why ? ": " : "", why ? why : "");
+    char argument[24], *why = NULL;
+    snprintf(argument, sizeof argument, "%" PRIu64, number);
+    const char *const argv[] = {"tests/swarm/ordinary.py", argument, NULL};
+    struct scenario *scenario = NULL;
+    if (process_capture(&(struct process){.argv = argv}, 1 << 24, ret_text) == 0) {
+        scenario = scenario_read(*ret_text, strlen(*ret_text), NULL, &why);
+    }
+    if (scenario == NULL) {
+        fprintf(stderr, "%s %s: %s\n", argv[0], argument, why != NULL ? why : "it has failed");
         exit(2);
     }
-    free(command);
     return scenario;
 }
 

@@ -61,7 +61,7 @@ static void add_kind(struct report *report, uint32_t run, const char *finding)
 {
     char rules[sizeof report->kinds->rules] = "", rule[8];
     for (const char *p = finding; (p = finding_next_rule(p, rule)) != nullptr;) {
-        strncat(rules, rule, sizeof rules - strlen(rules) - 1);
+        snprintf(rules + strlen(rules), sizeof rules - strlen(rules), "%s", rule);
     }
     uint32_t i = 0;
     while (i < report->kind_count && strcmp(report->kinds[i].rules, rules) != 0) {

@@ -148,19 +148,24 @@ static bool only_role_is_left(const struct sim_outcome *outcome)
     return role->state == CAU_RUN_RESTING && role->rests_for == CAU_WHY_HAND_OVER;
 }
 
-/* Appends a finding about harm, so that a lesser one before it does not hide it. */
+/* Appends a finding about harm, so that one before it does not hide it. */
 static void add_harm(char finding[SWARM_FINDING_MAX], const char *harm)
 {
     size_t used = strlen(finding);
-    if (harm[0] != '\0' && !sim_checker_names_harm(finding)) {
+    if (harm[0] != '\0' && strstr(finding, harm) == NULL) {
         snprintf(finding + used, SWARM_FINDING_MAX - used, "%s%s", used > 0 ? "; " : "", harm);
     }
 }
 
 void swarm_describe(const struct sim_checker *checker, char ret[SWARM_FINDING_MAX])
 {
-    snprintf(ret, SWARM_FINDING_MAX, "%s", sim_checker_first(checker));
-    add_harm(ret, sim_checker_first_harm(checker));
+    const char *rules = sim_checker_harm_rules(checker);
+    const char *later_rules = rules[0] != '\0' ? strchr(rules + 1, ' ') : NULL;
+    snprintf(ret, SWARM_FINDING_MAX, "%.200s", sim_checker_first(checker));
+    if (!sim_checker_names_harm(ret)) {
+        add_harm(ret, sim_checker_first_harm(checker));
+    }
+    add_harm(ret, later_rules != NULL ? later_rules + 1 : "");
 }
 
 /* Runs a simulation to its end, and then its follow-up. */

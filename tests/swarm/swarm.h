@@ -40,7 +40,8 @@ struct swarm_result {
 
 void swarm_run(const struct swarm *swarm, struct swarm_result *ret);
 
-/* Writes the checker's first violation, and its first one about harm if that is another. */
+/* Writes the checker's first violation, its first one about harm if that is another, and the
+ * labels of further rules about harm. */
 void swarm_describe(const struct sim_checker *checker, char ret[SWARM_FINDING_MAX]);
 
 /* The scenario of a seed as JSON; malloc'd. `path` is as in struct swarm. */

@@ -48,8 +48,6 @@ booted_anew() { # NODE OLD-BOOT-ID
     local id
     id=$(boot_id "$1" 2>/dev/null) && [ "$id" != "$2" ]
 }
-power_of() { tb status --format json | jq -r --arg n "$1" '.nodes[] | select(.name == $n) | .power'; }
-is_power() { [ "$(power_of "$1")" = "$2" ]; }
 state_of() { tb status --format json | jq -r --arg n "$1" '.nodes[] | select(.name == $n) | .state'; }
 facts() { # NODE FACT: how many there are
     jq -r --arg n "$1" --arg f "$2" 'select(.node == $n and .fact == $f) | .at' "$bed/facts.ndjson" | wc -l
@@ -63,10 +61,6 @@ running_on() { # NODE: how many resources
 }
 drained() { [ "$(running_on "$1")" = 0 ]; }
 quorate() { tb shell "$1" corosync-quorumtool -s 2>/dev/null | grep -q '^Quorate: *Yes'; }
-inquorate() { ! quorate "$1"; }
-refused() { # WORD...: an order that must be refused
-    ! order "$@" >/dev/null 2>&1 || fail "order $*: it was carried out"
-}
 
 # What is on this machine that a testbed makes: the same before and after.
 machine() {

@@ -98,7 +98,6 @@ machine_on() { # NUMBER
     ip netns exec vms qemu-system-x86_64 -name "$name" -machine q35 -accel tcg,tb-size=256 -cpu Nehalem -smp 1 -m 768 \
         -nodefaults -display none -daemonize -pidfile "$work/$name.pid" \
         -monitor "unix:$work/$name.monitor,server=on,wait=off" -serial "file:$work/$name.console" -device virtio-rng-pci \
-        -qmp "unix:$work/$name.qmp,server=on,wait=off" \
         -drive "file=$disk,format=raw,if=virtio,cache=unsafe" \
         -drive "file=$work/$name.data,format=raw,if=virtio,cache=unsafe" \
         -netdev "tap,id=net,ifname=tap$1,script=no,downscript=no" \
@@ -115,11 +114,6 @@ on() { # MACHINE COMMAND...: words as a shell there takes them
 monitor() { # MACHINE ORDER: of its emulator
     perl -MIO::Socket::UNIX -e 'my $m = IO::Socket::UNIX->new(Peer => $ARGV[0]) or exit 1;
         print $m "$ARGV[1]\n"; $m->flush; select undef, undef, undef, 0.3' "$work/$1.monitor" "$2"
-}
-record_events() { # MACHINE: appends its emulator's events to $work/MACHINE.events, as JSON lines, until the test ends
-    perl -MIO::Socket::UNIX -e 'my $m = IO::Socket::UNIX->new(Peer => $ARGV[0]) or die "$ARGV[0]: $!\n"; $| = 1;
-        print $m qq({"execute": "qmp_capabilities"}\n); print while <$m>' "$work/$1.qmp" >>"$work/$1.events" &
-    started+=($!)
 }
 answers() { on "$1" true 2>/dev/null; }
 counts() { # NUMBER PATTERN: so many lines of the cluster's state fit

@@ -63,20 +63,15 @@ static bool is_dormant(const struct snapshot *snapshot, const struct service *se
 }
 
 /* Reads the word with # in the node's note, whichever run has written it. */
-static enum cau_hold read_hold(const struct guard *guard, uint32_t host, uint32_t index)
+static enum cau_hold read_hold(const struct service *service, const struct snapshot_node *node)
 {
-    const struct service *service = &guard->snapshot->services.list[index];
-    const struct snapshot_node *node = &guard->snapshot->nodes[host];
-    const struct guard_noted *noted = guard->notes[host].services;
-    if (noted != NULL && noted[index].added) {
-        return CAU_HOLD_WITHOUT_PRIMARY;
-    }
     CAU_OWNED char *alone = xasprintf("#%s", service->name);
     CAU_OWNED char *beside = xasprintf("#%s/p", service->name);
     if (snapshot_has_word(node->note, beside)) {
         return CAU_HOLD_BESIDE_PRIMARY;
     }
-    return snapshot_has_word(node->note, alone) ? CAU_HOLD_WITHOUT_PRIMARY : CAU_HOLD_NONE;
+    bool is_held = snapshot_has_word(node->note, alone) || guard_note_predates(node->note, service);
+    return is_held ? CAU_HOLD_WITHOUT_PRIMARY : CAU_HOLD_NONE;
 }
 
 /* That is PostgreSQL's timeline, or else the time of the promotion or of the probe that has found
@@ -161,7 +156,7 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
     copy.is_dormant = copy.instance == 0 && is_dormant(snapshot, service, host);
     copy.is_excluded = snapshot_is_banned(snapshot, service, host->name);
     copy.is_replica_only = snapshot_forbids_promotion(snapshot, service, host->name);
-    copy.hold = (uint8_t)(copy.suspended ? read_hold(guard, node, index) : CAU_HOLD_NONE);
+    copy.hold = (uint8_t)(copy.suspended ? read_hold(service, host) : CAU_HOLD_NONE);
     /* Pacemaker also lists an instance as promoted if its promotion has failed, or if a probe has
      * found the remains of a crashed primary, as that of PAF does. Neither has taken writes. */
     copy.failed_as_primary =

@@ -300,18 +300,29 @@ static struct cau_failures parse_failures(enum cau_failure kind, char *fields)
         .last = dated ? seconds * 1000 : 0, .count = count, .kind = (uint8_t)kind};
 }
 
+/* `digests` ends at a blank, or with the text. */
+static bool lacks_digest(const char *digests, const struct service *service)
+{
+    size_t size = strcspn(digests, " "), at = 0;
+    char digits[5];
+    print_digest(digits, service);
+    while (at < size && strncmp(digests + at, digits, 4) != 0) {
+        at += 4;
+    }
+    return at >= size;
+}
+
+bool guard_note_predates(const char *note, const struct service *service)
+{
+    const char *word = strstr(note, " *");
+    return word != NULL && lacks_digest(word + 2, service);
+}
+
 static void parse_digests(struct guard *guard, uint32_t node, const char *digests)
 {
     const struct services *services = &guard->snapshot->services;
-    size_t size = strlen(digests);
     for (uint32_t i = 0; i < services->count; i++) {
-        char digits[5];
-        size_t at = 0;
-        print_digest(digits, &services->list[i]);
-        while (at < size && strncmp(digests + at, digits, 4) != 0) {
-            at += 4;
-        }
-        guard->notes[node].services[i].added = at >= size;
+        guard->notes[node].services[i].added = lacks_digest(digests, &services->list[i]);
     }
 }
 

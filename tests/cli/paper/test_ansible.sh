@@ -1,5 +1,5 @@
 #!/bin/sh
-# The Ansible collection on three paper clusters, one in each ring. The long form has further plays, and
+# The Ansible collection on three paper clusters, one in each ring.
 # shellcheck disable=SC2016 # other programs expand these
 . tests/cli/paper_rings.sh
 add_pair stage staging

@@ -2,7 +2,7 @@
 # Plays random histories of three rings, and judges each play by the nodes' package databases alone. A history has releases,
 # bad ones among them, changes by hand, and rollbacks. CAUCUS_SEEDS="7 8" selects histories.
 . tests/cli/paper_rings.sh
-seeds=${SEEDS:-10 21} # an update that breaks production, and a downgrade on test
+seeds='10 21' # an update that breaks production, and a downgrade on test
 packages='app tls db'
 mkdir "$tmp/pool"
 

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with databases.sh
+# shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with handover.sh and primary_crash.sh
 # mariadb.sh - MariaDB under the agents mysql (asynchronous), mariadb (semi-synchronous) and galera.
 ports=(3306) galera_members=3 mariadb_members=2
 write="mariadb --connect-timeout=2 -h $address -u app -e \"insert into app.commits values (\$id)\""

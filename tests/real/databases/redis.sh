@@ -1,6 +1,6 @@
-# shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with databases.sh
+# shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with handover.sh and primary_crash.sh
 # redis.sh - Redis with a password, on two nodes.
-ports=(6379) redis_parameters=(wait_last_known_master=true) redis_settings=
+ports=(6379) redis_parameters=() redis_settings=
 redis="env REDISCLI_AUTH=$password redis-cli -e"
 write="$redis -h $address sadd commits \$id"
 stored() { outside sh -c "timeout 10 $redis -h $1 smembers commits"; }

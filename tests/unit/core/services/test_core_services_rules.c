@@ -414,14 +414,14 @@ static void test_simultaneous_failures(void)
                               &(struct cau_service_history){.failures = CRASHED(1, at)});
         CU_ASSERT_EQUAL(facts.monitor_failed, at > 5 ? mail.id : web.id);
         CU_ASSERT_EQUAL(facts.also_failed, at == 0 ? 0 : at > 5 ? web.id : mail.id);
-        CU_ASSERT_EQUAL(facts.failed_services, 2);
     }
+    static const cau_msec times[] = {30, 50, 0, 10, 40, 20};
     struct cau_node_facts facts = {};
-    for (mail.id = 1; mail.id <= 256; mail.id++) {
+    for (size_t i = 0; i < sizeof times / sizeof *times; i++, mail.id++) {
         cau_facts_add_failure(&facts, &mail,
-                              &(struct cau_service_history){.failures = CRASHED(1, 5)});
+                              &(struct cau_service_history){.failures = CRASHED(1, times[i])});
     }
-    CU_ASSERT_EQUAL(facts.failed_services, UINT8_MAX);
+    CU_ASSERT_EQUAL(facts.third_failed_at, 30);
 }
 
 /* [SPEC 9.23] The server has started at 1000 s, and the copy's monitor runs every 60 s. */
