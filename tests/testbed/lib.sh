@@ -60,7 +60,6 @@ running_on() { # NODE: how many resources
     tb shell node1 crm_mon -1 --output-as=xml | sed -n "s/.*<node name=\"$1\".*resources_running=\"\([0-9]*\)\".*/\1/p"
 }
 drained() { [ "$(running_on "$1")" = 0 ]; }
-quorate() { tb shell "$1" corosync-quorumtool -s 2>/dev/null | grep -q '^Quorate: *Yes'; }
 
 # What is on this machine that a testbed makes: the same before and after.
 machine() {
