@@ -30,11 +30,19 @@ static uint32_t find_instance(const struct scenario *s, const uint32_t *at, uint
     return NONE;
 }
 
-/* The instances of a clone are interchangeable. A place names the nodes that have one, and which
- * instance that is depends on how the cluster got there. */
+/* A place names the nodes that have an instance of a clone, and which instance that is depends on
+ * how the cluster got there. But a promoted role that is no replica keeps its identity, and moves.
+ */
+static bool is_interchangeable(const struct scenario *s, uint32_t role)
+{
+    const struct scenario_service *service = &s->services[s->roles[role].service];
+
+    return s->roles[role].clone && (service->promotable || service->promoted_count == 0);
+}
+
 static bool matches(const struct scenario *s, const uint32_t *a, const uint32_t *b, uint32_t role)
 {
-    return a[role] == b[role] || (s->roles[role].clone &&
+    return a[role] == b[role] || (is_interchangeable(s, role) &&
                                   (a[role] == NONE || find_instance(s, b, role, a[role]) != NONE) &&
                                   (b[role] == NONE || find_instance(s, a, role, b[role]) != NONE));
 }
@@ -59,7 +67,7 @@ static uint32_t destination(const struct sim_world *w, uint32_t place, uint32_t 
     const uint32_t *at = s->places[place].at;
     uint32_t to = at[role], other;
 
-    if (!s->roles[role].clone || to == wishes(w)[role]) {
+    if (!is_interchangeable(s, role) || to == wishes(w)[role]) {
         return to;
     }
     if (find_instance(s, at, role, wishes(w)[role]) != NONE) {
@@ -78,8 +86,9 @@ static uint32_t stand_in(const struct sim_world *w, const uint32_t *actual, uint
                          uint32_t named)
 {
     const struct scenario *s = w->scenario;
-    uint32_t found =
-        s->roles[named].clone ? find_instance(s, actual, named, s->places[place].at[named]) : NONE;
+    uint32_t found = is_interchangeable(s, named)
+                         ? find_instance(s, actual, named, s->places[place].at[named])
+                         : NONE;
 
     return found != NONE ? found : named;
 }

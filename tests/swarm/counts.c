@@ -74,20 +74,11 @@ unsigned counts_check_ceilings(const struct sim_checker_counts *counts, uint64_t
     return exceeded;
 }
 
-/* These concern feature sets, failback, services that move, fencing, SAP, or a stop of the stack.
- */
-static bool needs_pacemaker(enum sim_rule rule)
-{
-    return rule == RULE_S11 || rule == RULE_S19 || rule == RULE_S45 || rule == RULE_S57 ||
-           rule == RULE_S85 || rule == RULE_S86 || rule == RULE_S88 || rule == RULE_S90 ||
-           rule == RULE_S92 || rule == RULE_L4;
-}
-
-unsigned counts_check_rules(const struct sim_checker_counts *counts, bool only_patroni)
+unsigned counts_check_rules(const struct sim_checker_counts *counts)
 {
     unsigned gaps = 0;
     for (unsigned i = 0; i < SIM_RULES; i++) {
-        if (counts->judged[i] == 0 && !(only_patroni && needs_pacemaker(i))) {
+        if (counts->judged[i] == 0) {
             printf("FAILED: %s was never judged\n", rules[i].name);
             gaps++;
         }

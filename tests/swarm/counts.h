@@ -8,7 +8,7 @@ void counts_add(struct sim_checker_counts *sum, const struct sim_checker_counts 
 void counts_print(const struct sim_checker_counts *counts);
 
 /* Each prints the gaps that it finds, and returns their number. */
-unsigned counts_check_rules(const struct sim_checker_counts *counts, bool only_patroni);
+unsigned counts_check_rules(const struct sim_checker_counts *counts);
 unsigned counts_check_exemptions(const struct sim_checker_counts *counts);
 
 const char *rule_name(enum sim_rule rule);

@@ -121,5 +121,5 @@ uint64_t gate_run(const struct open_findings *open)
     /* Some exemptions are needed once in a million runs. The regression cases keep such runs. */
     failures += swarm_count_files("scenarios/cases/*.json", &counts);
     counts_print(&counts);
-    return failures + counts_check_rules(&counts, false) + counts_check_exemptions(&counts);
+    return failures + counts_check_rules(&counts) + counts_check_exemptions(&counts);
 }
