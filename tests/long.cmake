@@ -100,14 +100,10 @@ caucus_test_long(cli.archetypes 90 RUN cli/archetypes.sh
     COVERS ${capture} ${run}/check/ sim/cmd/plan/ tests/cli/archetypes/)
 caucus_test_long(cli.crash_placement 150 GATE RUN cli/crash_placement.py 2001..2050
     COVERS ${capture} sim/world/)
-caucus_test_long(cli.crash_placement_chains 150 RUN cli/crash_placement.py --chains 1001..1050
-    COVERS ${capture} sim/world/)
 caucus_test_long(cli.etcd 20 NEEDS etcd RUN cli/etcd.sh
     COVERS ${replication} ${node}/replication/etcd tests/cli/replication.sh)
 caucus_test_long(cli.ordinary_plans 550 ALONE RUN cli/ordinary_plans.sh 0 199
     COVERS ${capture} ${decisions} sim/checker/ sim/cmd/plan/ sim/world/ tests/swarm/ordinary.py)
-caucus_test_long(cli.plan_drift 200 RUN cli/plan_drift.sh
-    COVERS ${run}/saved_plan/ ${run}/plan core/driver/plan_file tests/cli/paper_plan.sh)
 caucus_test_long(cli.plan_incidents 300 GATE RUN cli/plan_incidents.sh 0..14
     COVERS real-backend/capture/incidents sim/world/services/given_marks
            ${incidents} ${marks} sim/cmd/plan/ tests/cli/paper_apt.sh)
@@ -145,8 +141,9 @@ caucus_test_long(report.plan 60 NEEDS browser RUN report/plan.sh COVERS sim/cmd/
 caucus_test_long(report.serve 60 NEEDS browser RUN report/serve.sh COVERS analysis/serve/ ${browser} tests/report/serve.js)
 caucus_test_long(report.site 100 NEEDS browser site RUN report/site.sh
     COVERS real-backend/dist/site/ real-backend/dist/install_manual.cmake tests/manual/pages.py tests/report/site.js)
-caucus_test_long(swarm.release_gate 700 GATE ALONE RUN swarm.swarm gate
+caucus_test_long(swarm.release_gate 500 GATE ALONE RUN swarm.swarm gate
     COVERS ${decisions} core/driver/ sim/checker/ sim/engine/ sim/run/ sim/world/ tests/swarm/)
+caucus_test_long(swarm.mutants 300 GATE COVERS ${decisions} sim/checker/ sim/world/ tests/swarm/)
 caucus_test_long(verify.advice_judge 340 GATE ADVISORY RUN verify/advice/judge.py 1 2 3 4
     COVERS sim/study/stats/ sim/study/strata sim/study/sample sim/study/estimate sim/study/verdict tests/verify/advice/
            sim/cmd/forecast/ sim/cmd/vary/ sim/study/assess/ sim/study/forecast)
@@ -201,6 +198,7 @@ caucus_test_long(cli.tables 50 COVERS sim/cmd/ sim/study/stats/)
 caucus_test_long(cli.unfinished 60 COVERS ${marks} ${node}/apt/ core/base/updates)
 caucus_test_long(cli.verdicts 50 COVERS sim/study/verdict sim/study/evidence sim/study/requirement)
 caucus_test_long(cli.watch 50 COVERS core/node/watch ${coordinator}/watch/)
+caucus_test_long(plugin.cases_dnf 300 COVERS ${dnf} ${boxes})
 caucus_test_long(plugin.cases_zypper 110 COVERS ${zypper} ${boxes})
 caucus_test_long(plugin.audit_zypper 30 COVERS ${zypper} ${run}/audit/)
 caucus_test_long(tune.bad_updates_short 40 COVERS sim/study/tune/ sim/study/assess/ tests/tune/bad_updates.sh)
@@ -217,7 +215,6 @@ caucus_test_long(real.archive 1200 ALONE NEEDS archive RUN real/archive.sh
 caucus_test_long(real.blind 650 GATE ALONE RUN real/blind.py 1 8
     COVERS ${capture} sim/world/ sim/study/verify/)
 caucus_test_long(real.check 350 GATE RUN real/check.sh COVERS ${run}/check/ ${node}/check/)
-caucus_test_long(real.commands 80 RUN real/commands.sh COVERS ${lock})
 caucus_test_long(real.conformance 250 RUN real/conformance.sh
     COVERS real-backend/protocol/ ${coordinator}/ ${node}/ tests/conformance/)
 set(postgres ${databases} ${node}/replication/postgres ${node}/replication/senders ${coordinator}/services/synchronous

@@ -136,6 +136,10 @@ struct scenario *single_fault_read_cluster(const char *path)
 {
     char *text = cau_read_path(path, 1 << 20, nullptr), *why = nullptr;
     cJSON *root = cJSON_Parse(text);
+    if (root == nullptr) {
+        fprintf(stderr, "%s: %s\n", path, text != nullptr ? "is not JSON" : "cannot be read");
+        exit(65);
+    }
     free(text);
     cJSON_DeleteItemFromObject(root, "faults");
     cJSON_DeleteItemFromObject(root, "requests");
@@ -148,7 +152,7 @@ struct scenario *single_fault_read_cluster(const char *path)
     if (cluster == nullptr || cluster->node_count > SWARM_NODES_MAX ||
         cluster->coordinator_count > 2 * (1 + SWARM_LATER_RUNS)) {
         fprintf(stderr, "%s: %s\n", path,
-                why != nullptr ? why : "expected a scenario that is no larger than the swarm's");
+                why != nullptr ? why : "has more than eight nodes or four nights");
         exit(65);
     }
     return cluster;

@@ -15,6 +15,7 @@
 #include "core/util/alloc.h"
 #include "tests/swarm/gate.h"
 #include "tests/swarm/shrink.h"
+#include "tests/swarm/single_faults.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -131,19 +132,24 @@ int main(int argc, char **argv)
         return print_seed(nullptr, first, (uint32_t)count);
     }
     bool is_gate = argc == 2 && strcmp(argv[1], "gate") == 0;
-    bool is_search = argc == 3 && strcmp(argv[1], "search") == 0 && read_count(argv[2], &count);
+    bool is_search =
+        argc == 3 && strcmp(argv[1], "search") == 0 && read_count(argv[2], &count) && count > 0;
     bool is_range = (argc == 2 || argc == 3) && read_number(&range, "..", &first) &&
                     read_number(&range, "", &last) && first <= last && last - first < INT32_MAX &&
                     (argc == 2 || read_count(argv[2], &count)) && count > 0;
     if (argc > 1 && !is_gate && !is_search && !is_range && suffix == nullptr) {
         fprintf(stderr,
-                "usage: %s [gate | search MINUTES | FIRST..LAST [RUNS] | FILE.json... | SEED]\n",
+                "usage: %s [gate | search MINUTES | FIRST..LAST [RUNS] | FILE.json... | "
+                "CLUSTER.RUN | FILE.json+RUN]\n",
                 argv[0]);
         return 64;
     }
     setvbuf(stdout, nullptr, _IOLBF, 0); /* so that the log of a search shows findings at once */
     if (!open_findings_read(FINDINGS_FOLDER "open.txt", &open_findings)) {
         return 1;
+    }
+    for (int i = 1; suffix != nullptr && i < argc; i++) {
+        scenario_free(single_fault_read_cluster(argv[i])); /* it exits for a bad file */
     }
     series_print_heading();
     if (argc == 1 || is_gate) {
