@@ -8,8 +8,8 @@ static const struct cau_flag flag_list[] = {
     {"--port", "N", "the port to listen on; 0 picks a free one [8642]",
      CAU_FLAG_NUMBER(serve_options, port, 0, 65535)},
     {"--listen", "ADDRESS",
-     "the IP address to listen on [127.0.0.1]. There is no password and no encryption, so anyone "
-     "who can connect can see the run",
+     "the IP address to listen on [127.0.0.1]. There is no encryption, so anyone who can read the "
+     "traffic can see the run",
      CAU_FLAG_TEXT, CAU_FLAG_AT(serve_options, address)},
     {"--host", "NAME",
      "a host name that browsers may use, in addition to localhost and the address", CAU_FLAG_TEXT,
@@ -34,7 +34,8 @@ int serve_command(char **words)
         .usage = "serve [DIR] [OPTION]...",
         .about = "Shows a run in a browser: the state of each node, the votes, why the run is "
                  "waiting and when it should end. Without DIR the page follows the newest run of "
-                 "this host. Prints the page's address and serves it until Ctrl-C. The page is "
+                 "this host. Prints the page's address, which contains a random token, and serves "
+                 "it until Ctrl-C. The page is "
                  "read-only. DIR may also be the output of a running `caucus simulate --speed N "
                  "--out DIR`; the server waits up to five seconds for it to appear.",
         CAU_FLAGS(flag_list),

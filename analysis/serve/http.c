@@ -7,10 +7,12 @@
 #include "core/util/owned.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <microhttpd.h>
 #include <netdb.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/random.h>
 #include <unistd.h>
 
 static const char page_js[] = {
@@ -63,6 +65,20 @@ static bool is_for_us(const struct serve_options *options, struct MHD_Connection
     return false;
 }
 
+/* Does the path begin with the secret one? The time does not depend on how much of it matches. */
+static bool has_token(const struct serve_options *options, const char *path)
+{
+    size_t size = strlen(options->root);
+    if (strlen(path) < size) {
+        return false;
+    }
+    volatile unsigned char difference = 0;
+    for (size_t i = 0; i < size; i++) {
+        difference |= (unsigned char)(path[i] ^ options->root[i]);
+    }
+    return difference == 0;
+}
+
 static enum MHD_Result reply(struct MHD_Connection *connection, unsigned status, const char *type,
                              const char *text)
 {
@@ -100,13 +116,18 @@ static enum MHD_Result answer(void *of, struct MHD_Connection *connection, const
         return reply(connection, MHD_HTTP_FORBIDDEN, PLAIN,
                      "This server does not answer to that name; see --host of caucus serve.\n");
     }
+    if (!has_token(options, url)) {
+        return reply(connection, MHD_HTTP_FORBIDDEN, PLAIN,
+                     "Use the whole address that caucus serve has printed.\n");
+    }
+    url += strlen(options->root);
     if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
         return reply(connection, MHD_HTTP_METHOD_NOT_ALLOWED, PLAIN, "This page is read-only.\n");
     }
-    if (strcmp(url, "/page.js") == 0) {
+    if (strcmp(url, "page.js") == 0) {
         return reply(connection, MHD_HTTP_OK, "text/javascript; charset=utf-8", page_js);
     }
-    if (strcmp(url, "/") != 0) {
+    if (*url != '\0') {
         return reply(connection, MHD_HTTP_NOT_FOUND, PLAIN, "There is no such page.\n");
     }
     CAU_OWNED char *page = serve_page(options->dir);
@@ -143,14 +164,14 @@ static int listen_on(const struct serve_options *options, int *ret_fd)
     return good ? 0 : CAU_EXIT_UNREACHABLE;
 }
 
-static void announce(int fd)
+static void announce(int fd, const char *root)
 {
     const struct place place = place_of(fd);
     bool any = strcmp(place.host, "0.0.0.0") == 0 || strcmp(place.host, "[::]") == 0;
     if (strncmp(place.host, "127.", 4) != 0 && strcmp(place.host, "[::1]") != 0) {
-        cau_say("serve", "note: other machines can see this page, and it has no password");
+        cau_say("serve", "note: other machines can reach this server, and it does not encrypt");
     }
-    printf("http://%s:%s/\n", any ? "localhost" : place.host, place.port);
+    printf("http://%s:%s%s\n", any ? "localhost" : place.host, place.port, root);
     fflush(stdout);
 }
 
@@ -174,6 +195,13 @@ static int wait_for_run(const char *dir)
 
 int serve_http(struct serve_options *options)
 {
+    uint64_t token[2];
+    if (getrandom(token, sizeof token, 0) != (ssize_t)sizeof token) {
+        return cau_fail("serve", CAU_EXIT_INTERNAL, "cannot get random numbers: %s",
+                        strerror(errno));
+    }
+    snprintf(options->root, sizeof options->root, "/%016" PRIx64 "%016" PRIx64 "/", token[0],
+             token[1]);
     int fd = -1, number = 0, code = options->dir ? wait_for_run(options->dir) : 0;
     code = code == 0 ? listen_on(options, &fd) : code;
     if (code != 0) {
@@ -192,7 +220,7 @@ int serve_http(struct serve_options *options)
         cau_say("serve", "the web server did not start: %s", strerror(errno));
         return CAU_EXIT_INTERNAL;
     }
-    announce(fd);
+    announce(fd, options->root);
     sigwait(&ends, &number);
     MHD_stop_daemon(server);
     return 0;

@@ -9,6 +9,7 @@ struct serve_options {
     const char *address;
     const char *host; /* a further name that requests may use, or NULL */
     uint32_t port;
+    char root[35]; /* "/TOKEN/", with which every path must begin; serve_http draws it */
 };
 
 /* Serves until SIGINT or SIGTERM. Returns 0, or an exit code after a sentence. */

@@ -1,5 +1,5 @@
 /* See page.h. The page says nothing of the run's options, its manifest or what programs printed:
- * these may hold secrets, and everybody on this host can ask for it. */
+ * these may hold secrets, and the connection is not encrypted. */
 #include "analysis/serve/page.h"
 #include "analysis/markup.h"
 #include "analysis/quorum.h"

@@ -35,6 +35,7 @@ page_has() {
 
 start tests/data/run-sample --host updates.example
 port=${url#http://127.0.0.1:}
+port=${port%%/*}
 page_has '<main data-final>' '<bdi>node2</bdi>' '&lt;b onclick=&quot;x()&quot;&gt;n5' 'attempt 2' 'present</b>'
 expect_no_match "$tmp/page" -F '<b onclick'
 get 200 page.js
@@ -50,8 +51,15 @@ for path in scenario.json records.ndjson report.html ../run-sample/scenario.json
     get 404 $path
 done
 get 405 "" -d stop
-ends 69 serve --port "${port%/}"
+printed=$url token=$(basename "$url") url=http://127.0.0.1:$port/
+for path in "" page.js "${token%?}" "${token%?}x/" "x${token#?}/page.js"; do
+    get 403 "$path"
+done
+ends 69 serve --port "$port"
 want "a port in use" grep -q ' --port' "$tmp/err"
+stop
+start tests/data/run-sample --port "$port"
+want "each start must have a new token" [ "$url" != "$printed" ]
 stop
 ends 65 serve "$tmp/nowhere"
 ends 64 serve a b

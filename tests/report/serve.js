@@ -11,11 +11,11 @@ const path = require('path');
 const { axe, check, complain, inBrowser } = require('./look.js');
 const [caucus, growing, ...finished] = process.argv.slice(2);
 
-async function serve(dir, port) {
-    const server = spawn(caucus, ['serve', dir, '--port', port], { stdio: ['ignore', 'pipe', 'inherit'] });
+async function serve(dir) {
+    const server = spawn(caucus, ['serve', dir, '--port', '0'], { stdio: ['ignore', 'pipe', 'inherit'] });
     process.on('exit', () => server.kill());
     const [line] = await once(server.stdout, 'data');
-    return { server, url: String(line).trim() };
+    return String(line).trim();
 }
 
 async function visit(browser, url) {
@@ -51,7 +51,7 @@ async function follow(browser) {
         fs.rmSync(`${growing}/${name}`);
     fs.writeFileSync(`${growing}/trace.txt`, '2030-01-01T00:00:00.000Z cluster run Updating\n');
     play(where('"Installing"')[0]);
-    const { server, url } = await serve(growing, '0');
+    const url = await serve(growing);
     await look(browser, url, 'under-way');
 
     const context = await browser.newContext();
@@ -94,11 +94,10 @@ async function follow(browser) {
     await pass(2);
     await says('.cards', /2 of 4 done/); // frozen
     await page.keyboard.press('Space');
-    server.kill();
-    await once(server, 'exit');
+    await page.route(url, (route) => route.abort());
     await pass(15);
     await says('[role=status]', /No connection/);
-    await serve(growing, new URL(url).port);
+    await page.unroute(url);
     play(records.length);
     await page.evaluate(() => void window.pass(2000));
     await page.waitForSelector('main[data-final]');
@@ -109,6 +108,6 @@ async function follow(browser) {
 
 inBrowser(async (browser) => {
     for (const dir of finished)
-        await look(browser, (await serve(dir, '0')).url, path.basename(dir));
+        await look(browser, await serve(dir), path.basename(dir));
     await follow(browser);
 });
