@@ -35,6 +35,28 @@ void plan_file_seal(cJSON *plan)
     plan_file_add(plan, "Digest", text);
 }
 
+/* Overwrites the digest `from` and its abbreviations in the page with as many digits of `to`, or
+ * with "#" if that is NULL. A page cannot show a digest that covers those digits. */
+static void replace_digest(char *page, const char *from, const char *to)
+{
+    CAU_OWNED char *start = xstrndup(from, PLAN_SHORT_DIGEST);
+    for (char *at = page; (at = strstr(at, start)) != NULL;) {
+        for (size_t i = 0; from[i] != '\0' && *at == from[i]; i++) {
+            *at++ = to != NULL ? to[i] : '#';
+        }
+    }
+}
+
+void plan_file_add_page(cJSON *plan, char *page)
+{
+    JSON_OWNED *old = cJSON_DetachItemFromObjectCaseSensitive(plan, "Digest");
+    CAU_OWNED char *masked = xstrdup(page);
+    replace_digest(masked, old->valuestring, NULL);
+    plan_file_add(plan, PLAN_PAGE_FILE, masked);
+    plan_file_seal(plan);
+    replace_digest(page, old->valuestring, plan_file_digest(plan));
+}
+
 cJSON *plan_file_parse(const char *text, size_t size, char **reterr_why)
 {
     CAU_OWNED char *why = NULL;
@@ -80,7 +102,7 @@ static char *read_text(const char *dir, const char *name, size_t *ret_size, char
 
 cJSON *plan_file_read(const char *dir, char **ret_key, char **reterr_why)
 {
-    static const char *const others[] = {PLAN_PROFILE_FILE, PLAN_UPDATES_FILE};
+    static const char *const others[] = {PLAN_PROFILE_FILE, PLAN_UPDATES_FILE, PLAN_PAGE_FILE};
     const char *name = PLAN_FILE;
     size_t size = 0;
     CAU_OWNED char *why = NULL, *text = read_text(dir, name, &size, &why);
@@ -91,7 +113,14 @@ cJSON *plan_file_read(const char *dir, char **ret_key, char **reterr_why)
     for (size_t i = 0; why == NULL && i < ARRAY_SIZE(others); i++) {
         char digest[SHA256_HEX_SIZE];
         name = others[i];
+        bool is_page = streq(name, PLAN_PAGE_FILE);
+        if (is_page && json_get(plan, name) == NULL) {
+            continue;
+        }
         cau_replace(&text, read_text(dir, name, &size, &why));
+        if (is_page && text != NULL) {
+            replace_digest(text, plan_file_digest(plan), NULL);
+        }
         if (text != NULL &&
             !streq(digest_text(text, size, digest), json_get_string(plan, name, ""))) {
             why = xstrdup(CHANGED);

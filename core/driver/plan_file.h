@@ -1,5 +1,6 @@
 /* The directory that `caucus plan` writes and `caucus run --plan` reads. Its plan.json has the
- * digests of the other two files, so that its own digest identifies all that a run uses.
+ * digests of the other files, so that its own digest identifies all that a run uses, and the page
+ * that was approved. Plans of version 0.8.0 and earlier have no digest of the page.
  *
  * Anybody may read plan.json. So each digest in it of something that may be secret includes a
  * random key, which only the private profile has. Format 1 had plain digests, and described the
@@ -13,6 +14,7 @@
 #define PLAN_FILE         "plan.json"
 #define PLAN_PROFILE_FILE "profile.json" /* the only one that may hold secrets */
 #define PLAN_UPDATES_FILE "updates.ndjson"
+#define PLAN_PAGE_FILE    "index.html"
 #define PLAN_KEY_FILE     "plan.key"                         /* a run's private copy of the key */
 #define PLAN_KEY_LABEL    "// The options of a plan. Salt: " /* precedes the key in the profile */
 #define PLAN_SHORT_DIGEST 16 /* digits that are shown in messages and commands */
@@ -22,6 +24,10 @@ void plan_file_add(cJSON *plan, const char *name, const char *text);
 
 /* Adds the member "Digest", after which the plan must not change. */
 void plan_file_seal(cJSON *plan);
+
+/* Records the digest of the page of a sealed plan, and seals it again. The page shows the plan's
+ * digest, so that is replaced in it with the new one. */
+void plan_file_add_page(cJSON *plan, char *page);
 
 /* Parses a plan.json, and checks its format and digest. NULL with a malloc'd message. */
 cJSON *plan_file_parse(const char *text, size_t size, char **reterr_why);

@@ -21,8 +21,9 @@ struct capture_subject {
     const struct real_texts *approved; /* limits the updates; or NULL */
     const struct strv *unscanned;      /* nodes that are not asked for updates; or NULL */
     char **scan_failures; /* by node of the snapshot: gets a malloc'd message; or NULL */
-    cJSON *offers;      /* an array that gets each update of each node, as in changes.h; or NULL */
-    bool predicts_undo; /* the scans find out what could not be undone */
+    cJSON *offers;   /* an array that gets each update of each node, as in changes.h; or NULL */
+    cJSON *programs; /* an array that gets the "Node", "Path" and "Digest" of plug-ins; or NULL */
+    bool predicts_undo;              /* the scans find out what could not be undone */
     struct capture_scheduler asking; /* its budget and progress; who is asked is chosen later */
     uint8_t fence_needs;             /* enum scenario_fence_needs, if the user has given it */
     cau_msec fencing_time;           /* of a fence device; 0: not known */

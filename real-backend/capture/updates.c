@@ -182,6 +182,21 @@ static void check_unapproved(struct asking *asking, const struct wire_update *up
     }
 }
 
+/* The scan's `name` asks for such notes. */
+static void list_program(const struct asking *asking, const struct wire_said *note)
+{
+    const struct capture_subject *subject = asking->all->subject;
+    const char *blank = strchr(wire_text(note->text), ' ');
+    if (subject->programs != NULL && streq(note->name, subject->scans->name) && blank != NULL) {
+        CAU_OWNED char *digest = xstrndup(note->text, (size_t)(blank - note->text));
+        cJSON *program = xcheck(cJSON_CreateObject());
+        cJSON_AddStringToObject(program, "Node", asking->all->snapshot->nodes[asking->node].name);
+        cJSON_AddStringToObject(program, "Path", blank + 1);
+        cJSON_AddStringToObject(program, "Digest", digest);
+        cJSON_AddItemToArray(subject->programs, program);
+    }
+}
+
 static void take(void *ctx, const struct wire_said *said)
 {
     struct asking *asking = ctx;
@@ -192,6 +207,8 @@ static void take(void *ctx, const struct wire_said *said)
         add_offer(asking->all, &said->update, asking->node);
     } else if (said->kind == WIRE_UPDATE) {
         check_unapproved(asking, &said->update);
+    } else if (said->kind == WIRE_NOTE) {
+        list_program(asking, said);
     } else if (said->kind == WIRE_LOOKED) {
         store_report(asking->all->members, asking->node, &said->look.node);
         cau_replace(&asking->manager, xstrdup(wire_usual_plugin(&said->look.node)));

@@ -12,6 +12,7 @@
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
 #include "real-backend/node/base/tool.h"
+#include "real-backend/node/plugin/plugin.h"
 #include "real-backend/run/history/approved.h"
 #include "real-backend/run/nodes.h"
 #include "scenarios/format/write.h"
@@ -143,6 +144,7 @@ static char *describe(const struct cau_options *options, const char *plugin,
         if (i < options->plugin_argument_count) {
             scans[i].arguments = run_arguments(options, i, &scans[i].argument_count);
         }
+        scans[i].name = subject.programs != NULL ? PLUGIN_NOTE_PROGRAM : NULL;
         scans[i].skip_checks = options->skip_update_checks;
         scans[i].packages.keep_old = subject.predicts_undo && options->keep_old_packages;
         scans[i].pin_count = real_texts_pins(subject.approved, (uint8_t)i, &scans[i].pins);
@@ -163,6 +165,7 @@ void run_captured_clear(struct run_captured *captured)
     free(captured->why);
     strv_clear(&captured->failures);
     cJSON_Delete(captured->offers);
+    cJSON_Delete(captured->programs);
 }
 
 void run_adopt_offers(struct run *run, struct run_captured *captured)
@@ -213,8 +216,10 @@ void run_capture(struct run_captured *ret, const struct run *run, const struct c
 {
     CAU_TEXT(notes);
     CAU_OWNED char *cib = capture_cib_of(answer, &notes);
+    ret->programs = run->request->plan.json != NULL ? xcheck(cJSON_CreateArray()) : NULL;
     const struct capture_subject subject = {.answer = answer,
                                             .cluster = &run->cluster,
+                                            .programs = ret->programs,
                                             .cib = cib,
                                             .approved = run->texts,
                                             .unscanned = unscanned,
@@ -282,6 +287,7 @@ static int capture_for_command(struct run_captured *ret, const struct run_reques
                             "scheduler is asked once all remote and guest nodes are excluded\n");
         subject.cib = NULL;
     }
+    subject.programs = ret->programs = for_plan ? xcheck(cJSON_CreateArray()) : NULL;
     capture(ret, options, wire_usual_plugin(&subject.answer->look.node), subject, notes);
     return ret->scenario != NULL
                ? 0

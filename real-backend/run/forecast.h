@@ -11,6 +11,7 @@ struct run_captured {
     char *notes;          /* what was assumed, a line each */
     struct strv failures; /* "NODE: MESSAGE" for each node of the run that could not be scanned */
     cJSON *offers;        /* as in struct capture_subject; NULL unless the whole scan has worked */
+    cJSON *programs;      /* likewise; NULL unless a plan is made or followed */
 };
 #define RUN_CAPTURED CAU_AT_END(run_captured_clear) struct run_captured
 void run_captured_clear(struct run_captured *captured);

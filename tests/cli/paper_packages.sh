@@ -24,6 +24,7 @@ ask() { printf '%s\n' "$request" | jq -cr "$@"; }
 case $(ask .verb) in
 Capabilities) echo '{"capabilities":{"verbs":["Capabilities","Scan","Install"]}}' ;;
 Scan)
+    [ ! -e "$here/on-scan" ] || . "$here/on-scan"
     repo=$paper/repo
     [ ! -e "$here/repo" ] || repo=$here/repo request='{}'
     ask --rawfile repo "$repo" --rawfile have "$here/installed" --rawfile description "$paper/description" \

@@ -67,8 +67,7 @@ has_logged 'n2: app=2 '
 echo "the scan of that check fails once"
 interrupt
 # Unlike the scans of the run itself, it has no run id.
-sed -i "s|^Scan)|Scan) if ask -e '.run == \"\"' >/dev/null \\&\\& mkdir $tmp/failed; then exit 1; fi|" \
-    "$paper/n3/usr/local/lib/caucus/plugins/repo"
+echo "if ask -e '.run == \"\"' >/dev/null && mkdir $tmp/failed; then exit 1; fi" >"$paper/n3/on-scan"
 coordinate root@n2 --take-over --force
 exits 0
 want "the scan must have failed" [ -e "$tmp/failed" ]
@@ -158,7 +157,7 @@ ends 4 run --resume
 
 echo "the cluster changes during the first scan"
 cluster_with_repo 2
-sed -i "/^Scan)/a flock $paper/lock sed -i '$constrain' $paper/cib" "$paper/n2/usr/local/lib/caucus/plugins/repo"
+echo "flock $paper/lock sed -i '$constrain' $paper/cib" >"$paper/n2/on-scan"
 coordinate --plan "$plan" --force
 exits 4
 has_logged "$difference"

@@ -9,6 +9,8 @@
 
 #include "core/util/clock.h"
 #include "core/util/process.h"
+#include "core/util/strv.h"
+#include "core/util/utf8.h"
 #include "real-backend/node/base/busy.h"
 #include "real-backend/node/base/environment.h"
 #include "real-backend/node/base/job.h"
@@ -20,6 +22,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -419,6 +423,34 @@ void node_tool_done(struct node_tool *tool)
     free(tool->output);
     free(tool->errors);
     tool->output = tool->errors = NULL;
+}
+
+char *node_tool_transcript(const struct node_tool *tool)
+{
+    size_t skipped = tool->output_size > ERRORS_MAX ? tool->output_size - ERRORS_MAX : 0;
+    CAU_OWNED char *text = xasprintf("%s%s", tool->output + skipped, tool->errors);
+    return cau_utf8_repair(text, strlen(text));
+}
+
+char *node_program_digest(const char *word, char buf[SHA256_HEX_SIZE])
+{
+    const char *rest = starts_with(word, "/usr/") ? word + strlen("/usr") : word;
+    struct stat status;
+    if (*word != '/' || starts_with(rest, "/bin/") || starts_with(rest, "/sbin/") ||
+        stat(word, &status) != 0 || !S_ISREG(status.st_mode)) {
+        return NULL;
+    }
+    int fd = open(word, O_RDONLY | O_CLOEXEC);
+    size_t size = (size_t)status.st_size;
+    char *data = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0); /* an installer can be large */
+    node_close(&fd);
+    if (data == MAP_FAILED) {
+        return NULL;
+    }
+    bool is_program = (status.st_mode & 0111) != 0 || starts_with_n(data, size, "#!");
+    char *digest = is_program ? sha256_hex(data, size, buf) : NULL;
+    munmap(data, size);
+    return digest;
 }
 
 char *node_tool_take(struct node_tool *tool)

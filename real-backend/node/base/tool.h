@@ -4,6 +4,7 @@
 
 #include "core/time.h"
 #include "core/util/owned.h"
+#include "core/util/sha256.h"
 #include "real-backend/protocol/node.h"
 
 /* From node_cancel_watch on SIGTERM means: end early. node_tool_run ends its tool then, and an END
@@ -44,8 +45,16 @@ void node_tool_done(struct node_tool *tool);
 /* Of one that has ended what it printed, malloc'd; NULL unless its status is 0. */
 char *node_tool_take(struct node_tool *tool);
 
+/* The last 64 KiB of its standard output, and then its standard error, as UTF-8; malloc'd. */
+char *node_tool_transcript(const struct node_tool *tool);
+
 /* Runs a tool and returns what node_tool_take does. */
 char *node_tool_output(struct node_tool tool);
+
+/* Returns the SHA-256 of the file that a word of a command names by its absolute path, if it is
+ * executable or a script; else NULL. The distribution's own programs give NULL too, because a run
+ * may update them. */
+char *node_program_digest(const char *word, char buf[SHA256_HEX_SIZE]);
 
 /* node_tool_run in its two halves, for several at once. One that has begun must be ended, `tool`
  * and its input stay where they are until then, and meanwhile nobody looks at its limit or at

@@ -382,6 +382,14 @@ bool exec_run(const struct wire_pair *given, uint32_t count, bool always_restart
     return why == NULL && run_command(&task, ledger, done, ret_error) == CAU_UPDATE_SUCCEEDED;
 }
 
+void exec_list_words(const struct plugin_request *request, struct strv *ret)
+{
+    CAU_AT_END(task_done) struct task task = {0};
+    free(task_init(&task, request));
+    strv_add_all(&task.command, &task.check);
+    strv_add_all(ret, &task.command);
+}
+
 /* Only this one can have been asked for. */
 static bool is_asked(const struct task *task)
 {

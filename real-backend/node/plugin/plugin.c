@@ -6,6 +6,7 @@
 #include "real-backend/node/base/kernel.h"
 #include "real-backend/node/base/next_boot.h"
 #include "real-backend/node/base/secrets.h"
+#include "real-backend/node/plugin/exec.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -245,6 +246,25 @@ static char *run_of(const struct wire_request *request)
     return *run != '\0' ? xstrdup(run) : xstrndup(key, strcspn(key, ":"));
 }
 
+/* Sends a note with the digest and path of each program of the user's that the order runs. */
+static void send_programs(struct node_job *job, const struct plugin_order *order)
+{
+    STRV words = {0};
+    CAU_OWNED char *why = NULL, *path = plugin_find(order->name, &why);
+    if (streq(order->name, "exec")) {
+        exec_list_words(order->request, &words);
+    } else if (path != NULL && !streq(path, PLUGIN_SELF)) {
+        strv_add(&words, path);
+    }
+    for (uint32_t i = 0; i < words.count; i++) {
+        char digest[SHA256_HEX_SIZE];
+        if (node_program_digest(words.list[i], digest) != NULL) {
+            CAU_OWNED char *text = xasprintf("%s %s", digest, words.list[i]);
+            node_say_note(job, PLUGIN_NOTE_PROGRAM, text);
+        }
+    }
+}
+
 void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step *after)
 {
     const struct wire_request *asked = job->request;
@@ -294,6 +314,9 @@ void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step 
     };
     if (verb == PLUGIN_SCAN && *wire_text(asked->key) != '\0') {
         plugin_kept_say(wire_text(asked->run), order.name, pass_update, &talk);
+    }
+    if (streq(asked->name, PLUGIN_NOTE_PROGRAM)) {
+        send_programs(job, &order);
     }
     carry_out(job, &order, before, after);
     free(talk.kernel);

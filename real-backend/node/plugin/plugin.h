@@ -166,6 +166,9 @@ const struct plugin_builtin *plugin_builtin(const char *name); /* NULL: not one 
 
 /* ---- the helper's side ---- */
 
+/* A scan with this `name` gets such notes, "SHA256 PATH", for the programs of its plug-in. */
+#define PLUGIN_NOTE_PROGRAM "program-digest"
+
 #define PLUGIN_NAME_MAX 64u
 #define PLUGIN_NAME_RULE                                                                           \
     "a plug-in's name has letters, digits, \".\", \"_\" and \"-\", "                               \

@@ -104,6 +104,7 @@ int saved_plan_capture(struct run_request *request)
     if ((code = run_capture_request(&captured, request, &cluster, &answer, true)) != 0) {
         return code;
     }
+    json_set(facts, "PluginPrograms", plan_list_plugin_programs(captured.programs, key));
     json_set_string(facts, "Scenario", captured.scenario);
     json_set_string(facts, "ScanFailure",
                     captured.failures.count > 0 ? captured.failures.list[0] : NULL);

@@ -1,6 +1,7 @@
 /* See state.h. */
 #include "real-backend/run/saved_plan/state.h"
 
+#include "core/cli/hooks.h"
 #include "core/driver/plan_file.h"
 #include "core/driver/redact.h"
 #include "core/driver/report/json_tree.h"
@@ -10,6 +11,8 @@
 #include "core/util/trust.h"
 #include "real-backend/capture/patroni.h"
 #include "real-backend/coordinator/marks/marks.h"
+#include "real-backend/coordinator/outside.h"
+#include "real-backend/node/base/tool.h"
 #include "real-backend/node/cluster/ban.h"
 #include "real-backend/node/cluster/role.h"
 #include "real-backend/node/cluster/store.h"
@@ -94,7 +97,6 @@ static void add_setting(void *ctx, const struct cib_setting *setting)
     if (!is_constraint && cau_is_secret_name(setting->name)) {
         cau_replace(&value, xstrdup(CAU_REDACTED));
     } else if (setting->may_be_secret) {
-        cau_replace(&value, cau_redact_named(setting->value));
         digest_with_key(listing->key, label, value, strlen(value), digest);
         cau_replace(&value, xasprintf("(digest %s)", digest));
     }
@@ -128,6 +130,47 @@ static void add_script(struct strv *lines, const char *path, const char *key)
     }
 }
 
+static char *describe_program(const char *path, const char *sha256, const char *key)
+{
+    char digest[SHA256_HEX_SIZE];
+    return cau_plain_line(xasprintf("program %s: %s", path,
+                                    digest_with_key(key, path, sha256, strlen(sha256), digest)));
+}
+
+/* Splits a shell command at blanks and operators, and removes its quotes. Nothing is expanded. */
+static void split_command(struct strv *ret, const char *command)
+{
+    CAU_TEXT(word);
+    char quote = '\0';
+    for (const char *at = command; *at != '\0'; at++) {
+        if (*at == quote || (quote == '\0' && strchr("'\"", *at) != NULL)) {
+            quote = quote == '\0' ? *at : '\0';
+        } else if (quote != '\0' || strchr(" \t\n;&|<>()`", *at) == NULL) {
+            at += *at == '\\' && quote == '\0' && at[1] != '\0';
+            cau_text_add(&word, at, 1);
+        } else if (word.size > 0) {
+            strv_add(ret, word.data);
+            cau_text_clear(&word);
+        }
+    }
+    strv_add(ret, word.data);
+}
+
+static void add_gate_programs(struct strv *lines, const char *command, const char *key)
+{
+    STRV words = {0};
+    split_command(&words, command);
+    CAU_OWNED char *found = strchr(*words.list, '/') ? NULL : real_outside_find(*words.list);
+    strv_add(&words, wire_text(found));
+    for (uint32_t i = 0; i < words.count; i++) {
+        char sha256[SHA256_HEX_SIZE];
+        if (node_program_digest(words.list[i], sha256) != NULL) {
+            CAU_OWNED char *line = describe_program(words.list[i], sha256, key);
+            strv_add_once(lines, line);
+        }
+    }
+}
+
 /* Adds what is not in the CIB's resources, constraints and options. */
 static void add_environment(struct strv *lines, const struct real_answer *answer,
                             const struct cau_options *options, const char *key)
@@ -153,13 +196,69 @@ static void add_environment(struct strv *lines, const struct real_answer *answer
     add_script(lines, options->post_script, key);
 }
 
-cJSON *plan_list_configuration(const struct real_answer *answer, const struct cau_options *options,
-                               const char *key)
+static cJSON *list_configuration(const struct real_answer *answer,
+                                 const struct cau_options *options, const char *key,
+                                 bool with_gates)
 {
     STRV lines = {0};
     add_environment(&lines, answer, options, key);
+    for (uint32_t i = 0; with_gates && i < options->gate_count; i++) {
+        struct cau_hook gate = cau_hook_of(options->gates[i]);
+        if (cau_hook_is_command(gate)) {
+            add_gate_programs(&lines, gate.value, key);
+        }
+    }
     cib_list_settings(&answer->snapshot.cib, add_setting, &(struct listing){&lines, key});
     return sorted_array(&lines);
+}
+
+cJSON *plan_list_configuration(const struct real_answer *answer, const struct cau_options *options,
+                               const char *key)
+{
+    return list_configuration(answer, options, key, true);
+}
+
+/* Plans of version 0.8.0 and earlier cover the programs of neither gates nor plug-ins. */
+static bool covers_programs(const cJSON *plan)
+{
+    return json_get(plan, "PluginPrograms") != NULL;
+}
+
+static char *describe_plugin_program(const cJSON *program, const char *key)
+{
+    return describe_program(json_get_string(program, "Path", ""),
+                            json_get_string(program, "Digest", ""), key);
+}
+
+cJSON *plan_list_plugin_programs(const cJSON *programs, const char *key)
+{
+    STRV lines = {0};
+    JSON_FOR_EACH (program, programs) {
+        CAU_OWNED char *line = describe_plugin_program(program, key);
+        strv_add_once(&lines, line);
+    }
+    return sorted_array(&lines);
+}
+
+char *plan_diff_plugin_programs(const cJSON *plan, const char *key, const cJSON *programs,
+                                const cJSON *offers)
+{
+    STRV planned = {0}, pending = {0}, changed = {0};
+    JSON_FOR_EACH (line, json_get(plan, "PluginPrograms")) {
+        strv_add(&planned, wire_text(cJSON_GetStringValue(line)));
+    }
+    JSON_FOR_EACH (offer, offers) {
+        strv_add_once(&pending, json_get(offer, "Nodes")->child->valuestring);
+    }
+    JSON_FOR_EACH (program, programs) {
+        const char *node = json_get_string(program, "Node", "");
+        CAU_OWNED char *line = describe_plugin_program(program, key);
+        if (covers_programs(plan) && strv_contains(&pending, node) &&
+            !strv_contains(&planned, line)) {
+            strv_addf(&changed, "\n  %s: %s", node, line);
+        }
+    }
+    return changed.count > 0 ? strv_join(&changed, "") : NULL;
 }
 
 cJSON *plan_list_placement(const struct snapshot *snapshot)
@@ -245,7 +344,7 @@ char *plan_diff_configuration(const cJSON *plan, const char *key, const struct r
                               const struct cau_options *options)
 {
     if (!plan_file_is_format_1(plan)) {
-        JSON_OWNED *current = plan_list_configuration(answer, options, key);
+        JSON_OWNED *current = list_configuration(answer, options, key, covers_programs(plan));
         return plan_diff(json_get(plan, "Configuration"), current);
     }
     STRV planned = {0}, current = {0}, raw = {0};

@@ -6,14 +6,22 @@
 #include "real-backend/coordinator/real.h"
 
 /* Members, quorum settings, the meaning of resources and constraints, and the digests of the
- * scripts in `options`. It omits secrets, and what Caucus and the resource agents write in normal
- * operation. `key` is described in plan_file.h. */
+ * scripts and of the gates' programs in `options`. It omits secrets, and what Caucus and the
+ * resource agents write in normal operation. `key` is described in plan_file.h. */
 cJSON *plan_list_configuration(const struct real_answer *answer, const struct cau_options *options,
                                const char *key);
 
 /* Compares that with a saved plan's. Returns as plan_diff does. */
 char *plan_diff_configuration(const cJSON *plan, const char *key, const struct real_answer *answer,
                               const struct cau_options *options);
+
+/* The versions of the plug-ins' programs. `programs` is as in struct capture_subject. */
+cJSON *plan_list_plugin_programs(const cJSON *programs, const char *key);
+
+/* Returns a line for each of those in a version that the plan lacks, as plan_diff does. Only nodes
+ * with `offers` count, since the run itself may have updated a plug-in on the others. */
+char *plan_diff_plugin_programs(const cJSON *plan, const char *key, const cJSON *programs,
+                                const cJSON *offers);
 
 /* Is the cluster option part of the configuration? */
 bool plan_compares_option(const char *name);

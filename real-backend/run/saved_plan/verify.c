@@ -67,6 +67,11 @@ const char *saved_plan_check_updates(struct run_captured *ret, const struct run 
         *ret_details = xasprintf("\n  %s", ret->why);
         return "the plan cannot be checked";
     }
+    const struct saved_plan *plan = &run->request->plan;
+    *ret_details = plan_diff_plugin_programs(plan->json, plan->key, ret->programs, ret->offers);
+    if (*ret_details != NULL) {
+        return "the program of a plug-in has changed since the plan was made";
+    }
     if (ret->failures.count == 0) {
         plan_find_vanished(run, answer, unscanned, ret);
     }

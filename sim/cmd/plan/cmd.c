@@ -227,8 +227,8 @@ static void put_worst_cases(const struct plan *plan)
 
 static void make_json(struct plan *plan)
 {
-    static const char *const captured[] = {"ReachedBy", "SharedProfile", "Configuration",
-                                           "Placement", "OverriddenMarks"};
+    static const char *const captured[] = {"ReachedBy", "SharedProfile",   "Configuration",
+                                           "Placement", "OverriddenMarks", "PluginPrograms"};
     static const char *const offline[] = {"PartlyApplied", "NotApplied"};
     CAU_OWNED char *options = question_options(&plan->question),
                    *skip = strv_join(&plan->skip, ",");
@@ -327,7 +327,7 @@ static int save(const struct plan *plan, const char *json, const char *page)
 {
     struct saved_file files[] = {
         {PLAN_FILE, json, .mode = 0644},
-        {"index.html", page, .mode = 0644},
+        {PLAN_PAGE_FILE, page, .mode = 0644},
         {PLAN_PROFILE_FILE, json_get_string(plan->captured, "Profile", NULL), .mode = 0600},
         {PLAN_UPDATES_FILE, plan->captured != NULL ? plan->update_records : NULL, .mode = 0644},
     };
@@ -354,9 +354,12 @@ static int deliver(struct plan *plan)
     }
     plan_add_simulated_obstacles(plan);
     make_json(plan);
-    CAU_OWNED char *json = json_print(plan->json), *text = plan_render_screen(plan);
     bool lacks_file = false;
     CAU_OWNED char *page = question->out != NULL ? plan_render_page(plan, &lacks_file) : NULL;
+    if (page != NULL && plan->captured != NULL) {
+        plan_file_add_page(plan->json, page);
+    }
+    CAU_OWNED char *json = json_print(plan->json), *text = plan_render_screen(plan);
     cau_replace(&json, xasprintf("%s\n", json));
     int code = question->out != NULL ? save(plan, json, page) : 0;
     if (code != 0) {

@@ -10,12 +10,27 @@ printf '#!/bin/sh\n' >"$tmp/pre"
 
 echo "secrets, trust and damage"
 crm_resource --resource power --set-parameter community --parameter-value hunter2
-make_plan 0 --gate 'command=true hunter2' --pre-update-script "$tmp/pre"
+cp "$tmp/pre" "$tmp/a gate"
+make_plan 0 --gate "command=sh '$tmp/a gate' hunter2" --pre-update-script "$tmp/pre"
 want "only the private profile may have secrets" [ "$(grep -rl hunter2 "$plan" | xargs stat -c '%n %a')" = "$plan/profile.json 600" ]
 chmod 777 "$plan" && refused 65 'chmod .*/plan' && chmod 755 "$plan"
+# refused_after_edit FILE CODE FACT
+refused_after_edit() {
+    cp "$1" "$tmp/original" && echo '#' >>"$1" && refused "$2" "$3"
+    cp "$tmp/original" "$1"
+}
+refused_after_edit "$plan/index.html" 65 'index.html: '
+refused_after_edit "$tmp/a gate" 4 "+ program $tmp/a gate"
+refused_after_edit "$paper/n2/usr/local/lib/caucus/plugins/repo" 4 'n2: program .*/repo'
+want "the page must show the plan's digest" grep -q "$(jq -r .Digest "$plan/plan.json")" "$plan/index.html"
 echo true >>"$tmp/pre" && refused 4 "+ script $tmp/pre"
 refused_worded 4 '^caucus run: ' --digest 0123456789abcdef
 sed -i s/app=2/app=3/ "$plan/updates.ndjson" && refused_worded 65 'updates.ndjson: '
+
+echo "the program of the plug-in exec"
+printf '#!/bin/sh\n' >"$tmp/flash" && chmod 755 "$tmp/flash"
+ends 0 plan root@n1 --cau-plugin-name exec --cau-plugin-arguments "Command=$tmp/flash" --runs 10 --out "$plan" --skip "$skipped"
+refused_after_edit "$tmp/flash" 4 "n1: program $tmp/flash"
 
 echo "a plan that is not ready"
 make_plan 1 --window 'Sat 22:00-22:01' --turn-time 1h --gate 'command=false hunter2' --require 'P(failed)<1%' --runs 10
