@@ -206,9 +206,15 @@ const char *cau_password_line(void)
 
 static bool is_secret_source(void)
 {
+    /* With these, curl and the clients of databases take credentials. */
+    static const char *const flags[] = {" -u", " --user", " -H", " --header", " -p", " -a"};
+    bool has_flag = false;
+    for (size_t i = 0; i < ARRAY_SIZE(flags); i++) {
+        has_flag |= strstr(selected, flags[i]) != NULL;
+    }
     CAU_OWNED char *shown = cau_plain_line(cau_redact(selected));
     return starts_with(selected, "command:") &&
-           (!loaded || !streq(shown, selected) || strchr(selected, '`') != NULL ||
+           (!loaded || has_flag || !streq(shown, selected) || strchr(selected, '`') != NULL ||
             memmem(selected, strlen(selected), line, strlen(line) - 1) != NULL);
 }
 

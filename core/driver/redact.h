@@ -11,17 +11,11 @@
  * the plug-in exec takes its secret, counts too. */
 bool cau_is_secret_name(const char *name);
 
-/* A malloc'd copy of free text, such as a tool's output, without what can be recognized as a
- * secret. It applies both of the following. */
+/* A malloc'd copy of free text, such as a tool's output. Hides the user and the query of a URL, the
+ * value after a name such as `token=`, `"token":` or `--password`, and the credentials of an
+ * Authorization header. Stored plans have digests of its results, so hiding more here would make
+ * them differ from their clusters. */
 char *cau_redact(const char *text);
-
-/* Hides the user and the query of a URL, the value after a name such as `token=`, `"token":` or
- * `--password`, and the credentials of an Authorization header. Stored plans have digests of its
- * results, so hiding more here would make them differ from their clusters. */
-char *cau_redact_named(const char *text);
-
-/* Hides the passwords in command lines of known programs, such as `curl -u` and `mysql -p`. */
-char *cau_redact_flags(const char *text);
 
 /* A malloc'd copy without any occurrence of `secret`. Secrets of under four bytes stay, because
  * they would match ordinary words. */

@@ -50,6 +50,7 @@ struct op {
     struct cau_result result;
     struct cau_update *updates;
     struct cau_update *first_offer; /* SCAN: before suspects were left out, or NULL */
+    char *output_hint;              /* a script: what real_log_output has returned, or NULL */
     struct strv unapproved; /* SCAN: the ids that the list of approved updates has left out */
     struct strv unrecorded; /* SCAN: with no_record, the ids that the run may have installed */
     struct strv withdrawn;  /* SCAN: the ids of suspects that no repository has */

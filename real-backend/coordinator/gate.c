@@ -18,7 +18,7 @@
 
 struct verdict {
     enum cau_result_code code;
-    char why[400];
+    char why[512];
 };
 
 /* Frees the sentence; without one the gate is open. */
@@ -104,10 +104,15 @@ static struct verdict ask_prometheus(struct cau_hook gate)
                       said.status == 0 ? alerts_in(said.output) : xstrdup(said.why));
 }
 
-static struct verdict ask_command(struct cau_hook gate)
+/* `run_dir` and `heading` are as for real_log_output. */
+static struct verdict ask_outside_gate(struct cau_hook gate, const char *run_dir,
+                                       const char *heading)
 {
-    const char *const argv[] = {"sh", "-c", gate.value, NULL};
-    CAU_AT_END(real_said_done) struct real_said said = real_outside_run(argv, NULL, 0);
+    if (gate.kind == CAU_HOOK_PROMETHEUS) {
+        return ask_prometheus(gate);
+    }
+    CAU_AT_END(real_said_done)
+    struct real_said said = real_outside_command(gate.value, NULL, 0, run_dir, heading);
     bool later = said.status == EX_TEMPFAIL || said.status == REAL_NO_ANSWER;
     return verdict_of(later ? CAU_RC_REFUSED : CAU_RC_FAILED, gate,
                       said.status == 0 ? NULL : xstrdup(said.why));
@@ -115,22 +120,22 @@ static struct verdict ask_command(struct cau_hook gate)
 
 static const struct {
     char *(*inside)(const struct real_backend *backend, const struct snapshot *snapshot);
-    struct verdict (*outside)(struct cau_hook gate);
+    bool outside;
 } kinds[CAU_HOOK_KINDS] = {
     [CAU_HOOK_IDLE] = {.inside = not_idle},
     [CAU_HOOK_HEALTHY] = {.inside = not_healthy},
     [CAU_HOOK_FAIL_COUNTS] = {.inside = has_fail_counts},
     [CAU_HOOK_STORAGE] = {.inside = is_degraded},
-    [CAU_HOOK_PROMETHEUS] = {.outside = ask_prometheus},
-    [CAU_HOOK_COMMAND] = {.outside = ask_command},
+    [CAU_HOOK_PROMETHEUS] = {.outside = true},
+    [CAU_HOOK_COMMAND] = {.outside = true},
 };
 
 char *gate_test(struct cau_hook gate)
 {
-    if (kinds[gate.kind].outside == NULL) {
+    if (!kinds[gate.kind].outside) {
         return NULL;
     }
-    struct verdict verdict = kinds[gate.kind].outside(gate);
+    struct verdict verdict = ask_outside_gate(gate, NULL, NULL);
     bool closed = verdict.code == CAU_RC_REFUSED &&
                   (gate.kind == CAU_HOOK_COMMAND || strstr(verdict.why, ": firing:") != NULL);
     return verdict.code == CAU_RC_OK || closed ? NULL : xstrdup(verdict.why);
@@ -152,14 +157,20 @@ static void ask_outside(const void *ctx, int socket)
     const struct real_options *options = &question->backend->options;
     struct verdict verdict = {.code = CAU_RC_OK};
     char run[37];
-    setenv("CAUCUS_GATE", question->action->mode == 0 ? "before" : "after", 1);
+    const char *moment = question->action->mode == 0 ? "before" : "after";
+    const char *node = options->names->nodes[question->action->node];
+    setenv("CAUCUS_GATE", moment, 1);
     setenv("CAUCUS_CLUSTER", options->names->cluster, 1);
-    setenv("CAUCUS_NODE", options->names->nodes[question->action->node], 1);
+    setenv("CAUCUS_NODE", node, 1);
     setenv("CAUCUS_RUN", cau_word_guid(question->backend->run, run), 1);
     for (uint32_t i = 0; i < options->gate_count && verdict.code == CAU_RC_OK; i++) {
         struct cau_hook gate = cau_hook_of(options->gates[i]);
-        if (kinds[gate.kind].outside != NULL && !is_excused(question->action, gate)) {
-            verdict = kinds[gate.kind].outside(gate);
+        if (kinds[gate.kind].outside && !is_excused(question->action, gate)) {
+            /* A command is never shown, so only its position tells it from the others. */
+            CAU_OWNED char *name = xasprintf("%u (%s)", i + 1, gate.name);
+            CAU_OWNED char *heading = xasprintf("gate %s %s %s", name, moment, node);
+            gate.name = gate.kind == CAU_HOOK_COMMAND ? name : gate.name;
+            verdict = ask_outside_gate(gate, options->run_dir, heading);
         }
     }
     send(socket, &verdict, sizeof verdict, MSG_NOSIGNAL);

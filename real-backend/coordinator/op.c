@@ -31,6 +31,7 @@ static void op_free(struct op *op)
     free(op->progress);
     free(op->away);
     free(op->simulate);
+    free(op->output_hint);
     handover_clear(&op->handover);
     free(op);
 }

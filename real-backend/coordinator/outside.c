@@ -1,15 +1,20 @@
 /* See outside.h. */
 #include "real-backend/coordinator/outside.h"
 
+#include "core/driver/words.h"
+#include "core/util/clock.h"
+#include "core/util/file.h"
 #include "core/util/plain.h"
 #include "core/util/strv.h"
 #include "core/util/trust.h"
 #include "real-backend/node/base/tool.h"
 #include "real-backend/protocol/wire.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/socket.h>
+#include <sys/utsname.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -66,6 +71,27 @@ void real_child_end(struct real_child *child)
 
 /* ---- programs ---- */
 
+char *real_log_output(const char *run_dir, const char *heading, const char *output)
+{
+    if (run_dir == NULL || *output == '\0') {
+        return xstrdup("");
+    }
+    char now[32];
+    CAU_OWNED char *dir = realpath(run_dir, NULL);
+    CAU_OWNED char *path = xasprintf("%s/" REAL_OUTPUT_FILE, dir != NULL ? dir : run_dir);
+    CAU_OWNED char *entry = xasprintf("== %s %s\n%s%s", cau_word_time(clock_wall_ms(), now),
+                                      heading, output, ends_with(output, "\n") ? "" : "\n");
+    int fd = open(path, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    int rc = fd >= 0 ? cau_write_all(fd, entry, strlen(entry)) : -errno;
+    if (fd >= 0) {
+        close(fd);
+    }
+    struct utsname host = {0};
+    uname(&host);
+    return rc == 0 ? xasprintf("; its output is in %s on %s", path, host.nodename)
+                   : xasprintf("; its output is lost: %s: %s", path, strerror(-rc));
+}
+
 void real_said_done(struct real_said *said)
 {
     free(said->output);
@@ -96,28 +122,51 @@ char *real_outside_find(const char *program)
     return NULL;
 }
 
+/* Returns NULL, or why the program has given no answer (malloc'd). */
+static char *run_program(struct node_tool *tool)
+{
+    CAU_OWNED char *program = real_outside_find(tool->argv[0]);
+    tool->program = program;
+    tool->inherits = true;
+    int rc = node_tool_run(tool);
+    tool->program = NULL;
+    if (rc != 0) {
+        return xasprintf("%s: %s", tool->argv[0], strerror(-rc));
+    }
+    return tool->timed_out ? xasprintf("no answer within %ds", (int)(tool->limit_ms / 1000)) : NULL;
+}
+
 struct real_said real_outside_run(const char *const *argv, const char *input, cau_msec limit_ms)
 {
-    bool shell = strcmp(argv[0], "sh") == 0 && strcmp(argv[1], "-c") == 0;
-    char *unsafe = shell ? cau_trust_check_command(argv[2]) : NULL;
-    if (unsafe != NULL) {
-        return (struct real_said){.status = NOT_EXECUTABLE, .why = unsafe};
-    }
-    CAU_OWNED char *program = real_outside_find(argv[0]);
-    NODE_TOOL tool = {
-        .argv = argv, .program = program, .inherits = true, .input = input, .limit_ms = limit_ms};
-    int rc = node_tool_run(&tool);
-    if (rc != 0 || tool.timed_out) {
-        return (struct real_said){
-            .status = REAL_NO_ANSWER,
-            .why = rc != 0 ? xasprintf("%s: %s", argv[0], strerror(-rc))
-                           : xasprintf("no answer within %ds", (int)(limit_ms / 1000))};
+    NODE_TOOL tool = {.argv = argv, .input = input, .limit_ms = limit_ms};
+    char *why = run_program(&tool);
+    if (why != NULL) {
+        return (struct real_said){.status = REAL_NO_ANSWER, .why = why};
     }
     struct real_said said = {tool.status, tool.output, last_line(tool.errors)};
     tool.output = NULL;
     said.why = said.why != NULL ? said.why : last_line(said.output);
     said.why = said.why != NULL ? said.why : xasprintf("exit code %d", said.status);
     return said;
+}
+
+struct real_said real_outside_command(const char *command, const char *input, cau_msec limit_ms,
+                                      const char *run_dir, const char *heading)
+{
+    char *unsafe = cau_trust_check_command(command);
+    if (unsafe != NULL) {
+        return (struct real_said){.status = NOT_EXECUTABLE, .why = unsafe};
+    }
+    const char *const argv[] = {"sh", "-c", command, NULL};
+    NODE_TOOL tool = {.argv = argv, .input = input, .limit_ms = limit_ms};
+    CAU_OWNED char *why = run_program(&tool);
+    CAU_OWNED char *output = tool.output != NULL ? node_tool_transcript(&tool) : NULL;
+    CAU_OWNED char *where = real_log_output(run_dir, heading, wire_text(output));
+    if (why != NULL) {
+        return (struct real_said){.status = REAL_NO_ANSWER, .why = xasprintf("%s%s", why, where)};
+    }
+    return (struct real_said){.status = tool.status,
+                              .why = xasprintf("exit code %d%s", tool.status, where)};
 }
 
 /* ---- HTTP ---- */

@@ -31,6 +31,7 @@ struct real_options {
     const struct wire_pair *const *arguments; /* by index; may be NULL */
     const uint32_t *argument_counts;
     const char *pre_script, *post_script; /* their text, or NULL */
+    const char *run_dir;                  /* for real_log_output; may be NULL */
     const struct cau_options *escapes;    /* for may_stop and elects_late; may be NULL */
     char *const *gates;                   /* see core/cli/hooks.h */
     uint32_t gate_count;

@@ -1,4 +1,4 @@
-/* A node's reply without the secrets that plug-ins and scripts may have printed. */
+/* A node's reply without the secrets that plug-ins may have printed. */
 #ifndef REAL_REPLY_H
 #define REAL_REPLY_H
 

@@ -351,10 +351,11 @@ static void ended(struct real_backend *backend, struct op *op, const struct wire
     bool interrupted = scans && op->canceled;
     if (code != CAU_RC_OK && !swapped && !interrupted && wire_text(said->text)[0] != '\0') {
         uint32_t node = op->action.node == CAU_NO_NODE ? op->asked_node : op->action.node;
+        char *message = xasprintf("%s%s", said->text, wire_text(op->output_hint));
         if (op->action.node != CAU_NO_NODE) {
-            real_texts_failed(backend->options.texts, node, 0, said->text, NULL);
+            real_texts_failed(backend->options.texts, node, 0, message, NULL);
         }
-        backend_say(backend, node, xstrdup(said->text));
+        backend_say(backend, node, message);
     }
     marks_on_result(backend, op, code);
     if (op->step == OP_WHAT_IF) {
@@ -386,6 +387,14 @@ static void ended(struct real_backend *backend, struct op *op, const struct wire
 void request_said(struct real_backend *backend, struct op *op, const struct wire_said *said)
 {
     CAU_AT_END(real_reply_clear) struct real_reply reply = {0};
+    bool is_pre = op->action.kind == CAU_ACT_PRE_SCRIPT;
+    if (said->kind == WIRE_NOTE && (is_pre || op->action.kind == CAU_ACT_POST_SCRIPT)) {
+        CAU_OWNED char *heading = xasprintf("%s-update script on %s", is_pre ? "pre" : "post",
+                                            backend->options.names->nodes[op->action.node]);
+        cau_replace(&op->output_hint,
+                    real_log_output(backend->options.run_dir, heading, wire_text(said->text)));
+        return;
+    }
     withhold_on_note(op, said);
     if (marks_on_note(backend, op, said) || withhold_hides_note(op, said)) {
         return;

@@ -47,17 +47,6 @@ bool node_may_begin(struct node_job *job, const char *what)
 
 /* ---- scripts ---- */
 
-/* The last line that is not empty, within the text. Cuts off trailing white space. */
-static const char *last_line(char *text)
-{
-    size_t size = strlen(text);
-    while (size > 0 && strchr(" \t\r\n", text[size - 1]) != NULL) {
-        text[--size] = '\0';
-    }
-    const char *line = strrchr(text, '\n');
-    return line == NULL ? text : line + 1;
-}
-
 /* By hand, and not by the kernel: where the file lies nothing may be executed, as a rule. Adds the
  * arguments that come before the file. */
 static void add_interpreter(struct strv *argv, const char *text)
@@ -68,28 +57,33 @@ static void add_interpreter(struct strv *argv, const char *text)
         return;
     }
     CAU_OWNED char *line = xstrndup(text + 2, size - 2);
+    for (size -= 2; size > 0 && strchr(" \t\r", line[size - 1]) != NULL;) {
+        line[--size] = '\0';
+    }
     char *argument = line + strspn(line, " \t");
     strv_add(argv, strsep(&argument, " \t\r"));
-    if (argument != NULL && *last_line(argument) != '\0') {
+    if (argument != NULL) {
         strv_add(argv, argument + strspn(argument, " \t"));
     }
 }
 
-/* EX_TEMPFAIL, 75, means "not now": nothing is wrong, and it is worth asking again. */
-static void say_script(struct node_job *job, struct node_tool *tool)
+/* Sends the output as a note, because the text of the END goes into reports. EX_TEMPFAIL, 75, means
+ * "not now": nothing is wrong, and it is worth asking again. */
+static void say_script(struct node_job *job, const struct node_tool *tool)
 {
-    const char *line = last_line(tool->errors);
-    line = *line != '\0' ? line : last_line(tool->output);
+    CAU_OWNED char *output = node_tool_transcript(tool);
+    node_say_note(job, "output", output);
     bool not_now = tool->status == EX_TEMPFAIL && !tool->timed_out;
-    enum cau_result_code code = not_now ? CAU_RC_REFUSED : CAU_RC_FAILED;
     if (tool->status == 0) {
         node_say_ok(job);
-    } else if (tool->timed_out || *line == '\0') {
-        node_say_end(job, code, tool->status, "the script %s, exit code %d",
-                     tool->timed_out ? "did not end in time" : "printed nothing", tool->status);
-    } else {
-        node_say_end(job, code, tool->status, "%.1000s", line);
+        return;
     }
+    node_say_end(job, not_now ? CAU_RC_REFUSED : CAU_RC_FAILED, tool->status,
+                 "the %s-update script %s with exit code %d", job->request->name,
+                 tool->timed_out ? "timed out"
+                 : not_now       ? "reports \"not now\""
+                                 : "failed",
+                 tool->status);
 }
 
 static void run_script(struct node_job *job, struct strv *argv, int fd)

@@ -532,6 +532,7 @@ int run_connect(struct run *run)
         .argument_counts = run->argument_counts,
         .pre_script = run->pre_script,
         .post_script = run->post_script,
+        .run_dir = run->live.path,
         .escapes = &run->scenario->options,
         .gates = run->scenario->options.gates,
         .gate_count = run->scenario->options.gate_count,

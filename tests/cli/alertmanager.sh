@@ -75,7 +75,7 @@ want "check must accept the recipe" [ "$(gates_found $url)" = 0 ]
 want "check must report a server that does not answer" [ "$(gates_found http://127.0.0.1:1)" = 1 ]
 
 echo "the node in its turn pages nobody, and others do"
-start --node-order n1,n2 "$@"
+start --node-order n1,n2 --out "$tmp/muted" "$@"
 await is_muted n1
 first_end=$(silence_end n1)
 want "the silence must end within five minutes: $first_end" [ "$(date -d "$first_end" +%s)" -le "$(date -d '5 minutes' +%s)" ]
@@ -90,14 +90,14 @@ want "the silence must be renewed, not repeated" [ "$(silence_end n1 | wc -l)" =
 echo "its alerts keep the gate closed after its return, and stay muted"
 touch "$tmp/go-n1"
 await recorded n1 GateClosed
-has_logged 'firing: NodeDown on n1:9100'
+expect_match "$tmp/muted/output.log" 'firing: NodeDown on n1:9100'
 want "n1 must still be muted" is_muted n1
 
 echo "an alert of another node closes the gate"
 fire alertname=DiskFull instance=n2:9100
 resolve alertname=NodeDown instance=n1:9100
 resolve alertname=NodeUnreachable instance=n1.example.org
-await logged 'firing: DiskFull on n2:9100'
+await grep -q 'firing: DiskFull on n2:9100' "$tmp/muted/output.log"
 await paged DiskFull
 updated n1
 want "no node may be muted now" [ "$(silence_end n1)$(silence_end n2)" = "" ]

@@ -39,7 +39,8 @@ check 1 --notify 'command=no-such-pager now' --notify 'command=echo "' --notify 
 expect_wording out 'no-such-pager: .*\[receivers\]'
 expect_match out 'notify: command: .*[Ss]yntax error'
 expect_match out 'notify: metrics: nowhere'
-expect_wording out '"stop".*broken \[gates\]'
+expect_wording out '"stop".* 3 \[gates\]'
+expect_no_match out broken
 expect_match out 'gate prometheus .*501'
 
 kill $receiver

@@ -8,7 +8,8 @@ cd "$tmp" || exit 1
 echo "the last notice fails after another receiver has ended"
 slow='command=[ "$CAUCUS_EVENT" = end ] || exit 0; until grep -qs end quick; do sleep 0.1; done; sleep 0.3; echo no route; exit 1'
 update 0 /bin/true --notify "$slow" --notify 'command=echo "$CAUCUS_EVENT" >>quick' --out first
-expect_wording err 'command.*no route'
+expect_wording err -o 'note: .*command.*first/output.log'
+expect_match first/output.log -x 'no route'
 expect_no_match err undelivered.txt # nothing is still on its way
 
 echo "or after the run has ended"
@@ -17,7 +18,7 @@ update 0 /bin/true --notify 'command=[ "$CAUCUS_EVENT" = end ] || exit 0; cat go
 expect_wording err undelivered.txt
 echo too late >go
 for _ in $(seq 600); do [ -s second/undelivered.txt ] || sleep 0.1; done
-expect_match second/undelivered.txt 'command: too late: .*Succeeded'
+expect_match second/undelivered.txt 'command: exit code 1.*Succeeded'
 
 echo "a turn goes only to its own receiver, which gets nothing else"
 update 0 /bin/true --notify 'turn=echo "$CAUCUS_EVENT $CAUCUS_NODE" >>turns' --notify 'command=echo "$CAUCUS_EVENT" >>others'

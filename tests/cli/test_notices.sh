@@ -40,7 +40,7 @@ rm posted
 echo 'my_metric 1' | tee caucus-*.prom >/dev/null
 update 1 /bin/true --gate 'command=echo the shop is down; exit 1' --notify webhook=good --notify metrics=.
 expect_match caucus-*.prom '^my_metric 1$'
-expect_match out 'the shop is down'
+expect_no_match posted 'the shop is down'
 expect_match posted '"Reason":"GateStopped"'
 update 1 /bin/true --gate 'command=exit 75' --not-now-limit 1s --warn-after 500ms --notify webhook=good
 expect_match out GateTimeout

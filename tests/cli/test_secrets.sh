@@ -54,8 +54,27 @@ expect_match notices '"Event":"end"'
 ends 0 report export local --backend local --out export
 no_secret run export log out err notices node/var
 
-echo "a secret on the command line, and in what a gate prints"
-update 1 /bin/true --gate 'command=echo refused token=s3cret; exit 1' --out typed
+# only_in_log DIR MESSAGE: the run's private file has the secret, and its report refers to that.
+only_in_log() {
+    want "only the log may have the secret" [ "$(grep -rl s3cret "$1" out err notices node/var)" = "$1/output.log" ]
+    want "only its owner reads it" [ "$(stat -c %a "$1/output.log")" = 600 ]
+    expect_match "$1/report.json" "$2.* $tmp/$1/output.log"
+}
+
+echo "what scripts, gates and receivers print"
+umask 022
+printf 's3cret\374' >password
+printf '#!/bin/sh\nset -ex\nfalse -P "$(cat %s/password)"\n' "$tmp" >script
+for moment in pre post; do
+    update 1 /bin/true --$moment-update-script script --max-retries-per-node 0 --notify 'command=cat >>notices' --out $moment
+    only_in_log $moment "$moment-update script.* code 1"
+done
+update 1 /bin/true --gate 'command=echo fine' --gate 'command=cat password; exit 3' --notify 'command=cat >>notices; cat password >&2; exit 1' --out gated
+only_in_log gated 'gate 2 .* code 3'
+expect_match gated/output.log -x fine
+
+echo "a secret on the command line"
+update 1 /bin/true --gate 'command=false s3cret' --out typed
 no_secret typed out err
 want "cmd.sh asks for it" [ "$(CAUCUS=echo CAUCUS_ARG8=x CAUCUS_ARG10=again sh typed/cmd.sh | grep -c -e '--gate again')" = 1 ]
 

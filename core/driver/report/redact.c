@@ -98,7 +98,7 @@ static const char *append_word(struct cau_text *out, const char *word)
     return end;
 }
 
-char *cau_redact_named(const char *text)
+char *cau_redact(const char *text)
 {
     CAU_TEXT(out);
     while (*text != '\0') {
@@ -112,12 +112,6 @@ char *cau_redact_named(const char *text)
         }
     }
     return xstrdup(out.data);
-}
-
-char *cau_redact(const char *text)
-{
-    CAU_OWNED char *without_flags = cau_redact_flags(text);
-    return cau_redact_named(without_flags);
 }
 
 char *cau_redact_value(const char *text, const char *secret)

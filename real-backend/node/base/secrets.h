@@ -1,4 +1,4 @@
-/* Removes secrets from what plug-ins and scripts print. */
+/* Removes secrets from what plug-ins and probes print. */
 #ifndef NODE_SECRETS_H
 #define NODE_SECRETS_H
 

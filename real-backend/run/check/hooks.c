@@ -86,12 +86,13 @@ static char *try_gate(const struct check *check, struct cau_hook gate)
 }
 
 /* Returns what is wrong with the hook, or "". The files of a plan are passed on to others, so they
- * do not get the output of a command, in which a secret could not be recognized. */
+ * do not get the shell's complaint about a receiver, which may quote its command. */
 static char *describe_error(const struct trial *trial, struct cau_hook hook, const char *error)
 {
-    if (error != NULL && trial->check->request->for_plan && cau_hook_is_command(hook)) {
-        return xasprintf("%s %s fails; `caucus check` with the same options shows its output",
-                         trial->is_gate ? "gate" : "notify:", hook.name);
+    if (error != NULL && trial->check->request->for_plan && !trial->is_gate &&
+        cau_hook_is_command(hook)) {
+        return xasprintf("notify: %s fails; `caucus check` with the same options shows why",
+                         hook.name);
     }
     return error == NULL || trial->is_gate ? xstrdup(wire_text(error))
                                            : xasprintf("notify: %s: %s", hook.name, error);

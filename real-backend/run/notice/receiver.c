@@ -84,7 +84,9 @@ static char *failure_of(struct real_said said)
 
 static char *to_command(const char *command, const struct notice *notice)
 {
-    const char *const argv[] = {"sh", "-c", command, NULL};
+    const char *slash = strrchr(notice->report, '/');
+    CAU_OWNED char *run_dir =
+        slash != NULL ? xstrndup(notice->report, (size_t)(slash - notice->report)) : NULL;
     char run[37];
     const struct fields fields = fields_of(notice, run);
     CAU_OWNED char *text = headline(notice);
@@ -95,7 +97,8 @@ static char *to_command(const char *command, const struct notice *notice)
     setenv("CAUCUS_MESSAGE", text, 1);
     say_json(&json, notice);
     cau_text_say(&json, "\n");
-    return failure_of(real_outside_run(argv, json.data, LIMIT_MS));
+    return failure_of(
+        real_outside_command(command, json.data, LIMIT_MS, run_dir, "command of a notice"));
 }
 
 /* A notice that has waited behind slow commands is dropped: the turn may be over, or the

@@ -11,7 +11,7 @@
 static char *hide_parameter(const char *name, const char *value)
 {
     char digest[SHA256_HEX_SIZE];
-    CAU_OWNED char *redacted = cau_redact_named(value);
+    CAU_OWNED char *redacted = cau_redact(value);
     return cau_is_secret_name(name)
                ? xstrdup(CAU_REDACTED)
                : xasprintf("(digest %.4s)", sha256_hex(redacted, strlen(redacted), digest));

@@ -26,7 +26,7 @@ check_gate 'healthy .*"not now".*: web@n1$'
 echo "unless its node is in standby"
 crm_attribute --node n1 --name standby --update on
 converge
-check_gate 'command .*"stop"'
+check_gate 'command.*"stop"'
 
 # simulate_drains COUNT FILTER [OPTION]...: so many nodes are drained in a cluster with a clone, changed by a jq filter.
 simulate_drains() {

@@ -31,6 +31,12 @@ want "the previous plan must stay whole on a full disk" unshare --mount sh -c '
         ! "$CAUCUS" plan root@n1 --cau-plugin-name repo --runs 10 --out "$2" --skip "$4" 2>"$3" >/dev/null &&
         grep -q "No space" "$3" && diff -r -x filler "$1" "$2"' sh "$plan" "$tmp/small" "$tmp/err" "$skipped"
 
+echo "a plan of version 0.8.0 has no digests of its page and programs"
+cp -rp "$plan" "$tmp/old" && rm "$tmp/old/index.html"
+old=$(sed -E 's/,"PluginPrograms":\[[^]]*\]//; s/"program [^"]*",//; s/,"(index.html|Digest)":"[^"]*"//g' "$plan/plan.json")
+printf '%s,"Digest":"%.64s"}' "${old%?}" "$(printf %s "$old" | sha256sum)" >"$tmp/old/plan.json"
+ends 0 run --plan "$tmp/old" --what-if
+
 echo "a new password, and another directory"
 crm_resource --resource web --set-parameter replication_passwd --parameter-value Spring2027
 : >"$tmp/gates"
@@ -49,7 +55,7 @@ make_plan 1 --runs 10 --gate 'prometheus=http://127.0.0.1:9/?token=Sesame42'
 want "only the private profile may have the token" [ "$(grep -rl Sesame42 "$plan")" = "$plan/profile.json" ]
 make_plan 1 --runs 10 --gate 'command=echo cannot log in with Sesame43; exit 1'
 want "only the private profile may have a gate's output" [ "$(grep -rl Sesame43 "$plan")" = "$plan/profile.json" ]
-expect_json "$plan/plan.json" 'any(.Findings[]; .Rule == "gates" and (.Message | contains("caucus check")))'
+expect_json "$plan/plan.json" 'any(.Findings[]; .Rule == "gates" and (.Message | contains("exit code 1")))'
 
 echo "text that is not UTF-8"
 for command in run plan; do

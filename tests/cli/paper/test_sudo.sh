@@ -207,6 +207,8 @@ install -D -t /run/bin "$CAUCUS" "$(dirname "$CAUCUS")/caucus-run"
 setpriv --reuid other --regid other --clear-groups /run/bin/caucus status n1 \
     --sudo-password-from 'command:stat -c %U /proc/$PPID/environ >&2' 2>"$tmp/err" || :
 expect_match "$tmp/err" -x root
+# shellcheck disable=SC2086
+ends 0 run n1 $run_options --nodes n1 --out "$tmp/login" --sudo-password-from "$right; true -u me:inline-$$"
 echo caucus:inline-$$ | chpasswd -c SHA512
 # shellcheck disable=SC2086
 ends 0 run n1 $run_options --nodes n1 --out "$tmp/inline" --sudo-password-from "command:echo inline-$$"

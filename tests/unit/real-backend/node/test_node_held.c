@@ -331,11 +331,11 @@ static void test_scripts(void)
     CU_ASSERT_EQUAL(script(&talk, KEY_2, "test $CAUCUS_SCRIPT = pre"), CAU_RC_OK);
     CU_ASSERT_EQUAL(script(&talk, KEY_2, "test $CAUCUS_NODE = not-the-host"), CAU_RC_OK);
     CU_ASSERT_EQUAL(script(&talk, KEY_2, "echo one; echo two; exit 9"), CAU_RC_FAILED);
-    CU_ASSERT_STRING_EQUAL(talk.said.text, "two");
+    CU_ASSERT_STRING_EQUAL(talk.said.text, "the pre-update script failed with exit code 9");
     CU_ASSERT_EQUAL(talk.said.error, 9);
     CU_ASSERT_EQUAL(script(&talk, KEY_2, "echo backup runs; exit 75"),
                     CAU_RC_REFUSED); /* not now */
-    CU_ASSERT_STRING_EQUAL(talk.said.text, "backup runs");
+    CU_ASSERT_PTR_NULL(strstr(talk.said.text, "backup runs"));
     CU_ASSERT_EQUAL(talk.said.error, 75);
     CU_ASSERT_EQUAL(script(&talk, KEY_2, "#! /bin/cat \t-n \nline\n"), CAU_RC_OK);
     CU_ASSERT_EQUAL(script(&talk, KEY_2, "#!/nowhere/at-all\n"), CAU_RC_FAILED);
