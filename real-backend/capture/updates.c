@@ -141,9 +141,9 @@ static void add_offer(struct asking_all *all, const struct wire_update *offer, u
     struct update *update = update_of(all, offer);
     if (!update->offered) {
         update->size = offer->size;
-        update->restart = offer->restart;
         update->cluster_stack = offer->cluster_stack;
     }
+    update->restart |= offer->restart; /* a scenario has one value for all nodes */
     update->offered = update->nodes[node] = true;
     if (all->subject->offers != NULL) {
         list_offer(all, offer, node);

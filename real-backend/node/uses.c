@@ -360,46 +360,7 @@ static void add_agent(struct search *search, const struct wire_agent *agent)
     }
 }
 
-/* ---- owners ---- */
-
-/* dpkg knows a file only by the path in its package, which may or may not begin with /usr. */
-static void list_deb_owners(struct strv *ret, const struct strv *files, cau_msec limit_ms)
-{
-    STRV argv = {0}, owners = {0};
-    strv_split(&argv, "dpkg-query --search --", " ");
-    for (uint32_t i = 0; i < files->count; i++) {
-        const char *path = files->list[i];
-        if (strpbrk(path, "*?[\\") == NULL) {
-            path += starts_with(path, "/usr/") ? strlen("/usr") : 0;
-            strv_add(&argv, path);
-            strv_addf(&argv, "/usr%s", path);
-        }
-    }
-    NODE_TOOL tool = {.argv = (const char *const *)argv.list, .limit_ms = limit_ms};
-    node_tool_run(&tool); /* it fails if any path has no owner */
-    for (char *rest = tool.output, *line; (line = strsep(&rest, "\n")) != NULL;) {
-        const char *end = strstr(line, ": /");
-        if (end != NULL && !starts_with(line, "diversion ") && !starts_with(line, "local ")) {
-            strv_split_n(&owners, line, (size_t)(end - line), ", ");
-        }
-    }
-    CAU_AT_END(apt_state_done) struct apt_state state = {0};
-    free(apt_state_read(&state));
-    for (uint32_t i = 0; i < state.count; i++) {
-        if (strv_contains(&owners, state.list[i].full)) {
-            strv_add(ret, state.list[i].name);
-        }
-    }
-}
-
-static void list_rpm_owners(struct strv *ret, const struct strv *files)
-{
-    RPM_LIST owners = {0};
-    free(rpm_query(&owners, "--file --", files));
-    for (uint32_t i = 0; i < owners.count; i++) {
-        strv_add_once(ret, owners.list[i].key);
-    }
-}
+/* ---- failed packages ---- */
 
 /* dpkg leaves the packages that need such a one unpacked, which is not their fault. */
 static void list_failed_debs(struct strv *ret)
@@ -439,9 +400,9 @@ void node_uses(struct node_job *job)
     if (job->request->agent_count == 0) {
         (is_apt ? list_failed_debs : list_failed_rpms)(&packages);
     } else if (search.files.count > 0 && is_apt) {
-        list_deb_owners(&packages, &search.files, (cau_msec)job->request->limit_s * 1000);
+        apt_list_owners(&packages, &search.files);
     } else if (search.files.count > 0) {
-        list_rpm_owners(&packages, &search.files);
+        rpm_list_owners(&packages, &search.files);
     }
     strv_sort(&packages);
     CAU_OWNED char *names = strv_join(&packages, " ");

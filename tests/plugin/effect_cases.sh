@@ -85,18 +85,52 @@ cases_of_priorities() {
 }
 
 # A real process whose program is replaced. Only its unit is made up, since no systemd runs here.
-start_service() {
+start_service() { # [LIBRARY]
     cp "$root/usr/bin/sleep" "$root/usr/sbin/daemon"
     mkfifo "$root/run/pid"
-    inside sh -c 'echo $$ >/run/pid; exec daemon 900' &
+    inside env LD_PRELOAD="${1-}" sh -c 'echo $$ >/run/pid; exec daemon 900' &
     read -r service <"$root/run/pid"
     rm "$root/run/pid"
     echo 0::/system.slice/daemon.service >"$BOX/cgroup"
     mount --bind "$BOX/cgroup" "$root/proc/$service/cgroup"
 }
 
+cases_of_loaded_libraries() {
+    given unused
+    place=usr/lib/loaded build loaded 1
+    by_hand loaded 1
+    cp "$(ldd /bin/sh | sed -n 's|.*=> \(/.*/\)libc[.]so.*|\1libm.so.6|p')" "$root/usr/lib/loaded/version"
+    place=usr/lib/loaded build loaded 2
+    build unused 2
+    publish
+    start_service /usr/lib/loaded/version
+    ask Scan
+    says "a scan predicts the restart for a library that a service has loaded" loaded=2 .restart
+    says "but for no other package" unused=2 '.restart | not'
+    ask Scan NeedRestart=false
+    says "nor if such restarts are switched off" loaded=2 '.restart | not'
+    install -D /dev/null "$root/run/systemd/system/daemon.service.d/50-pacemaker.conf"
+    ask Scan
+    says "nor for a unit that the drain stops" loaded=2 '.restart | not'
+    rm -r "$root/run/systemd/system/daemon.service.d"
+    rmdir --ignore-fail-on-non-empty "$root/run/systemd/system"
+    echo 0::/system.slice/pacemaker.service >"$BOX/cgroup"
+    ask Scan
+    says "nor for a resource in Pacemaker's own unit" loaded=2 '.restart | not'
+    echo 0::/system.slice/daemon.service >"$BOX/cgroup"
+    update loaded=2
+    says "the installation confirms the prediction" loaded=2 .restart
+    ask Scan
+    says "from then on, any update leads to a restart" unused=2 .restart
+    kill "$service"
+    wait $! 2>/dev/null || true
+    update unused=2
+    says "but a prediction causes none" unused=2 '.outcome == "Succeeded" and (.restart | not)'
+}
+
 cases_of_services() {
     rm -f "$root/usr/sbin/needrestart" "$root/usr/bin/lsof"
+    cases_of_loaded_libraries
     given daemon
     publish
     start_service

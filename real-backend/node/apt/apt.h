@@ -182,6 +182,8 @@ bool apt_boot_is_short(const struct apt_state *state, const struct strv *install
 
 /* By its name, or because the version that is here asked for one when it was installed. */
 bool apt_wants_restart(const char *name);
+/* Adds the names of the installed packages that own the files. */
+void apt_list_owners(struct strv *ret, const struct strv *files);
 
 /* Why everything just installed needs a restart, going by what runs; malloc'd, or NULL. */
 char *apt_needrestart(const struct apt_options *options);

@@ -8,6 +8,7 @@
 #include "real-backend/node/base/kernel.h"
 
 #define NEEDRESTART_MS 300000
+#define QUERY_MS       60000
 #define RELEASE_MARK   "release-upgrade\n" /* the content of APT_BEGUN; otherwise it is empty */
 
 static char *ask_needrestart(const struct apt_options *options, char *(*parse)(const char *output))
@@ -26,6 +27,36 @@ bool apt_wants_restart(const char *name)
     CAU_OWNED char *text = node_read("/var/lib/dpkg/info/%s.postinst", name);
     bool asks = text != NULL && strstr(text, "reboot-required") != NULL;
     return asks || apt_name_wants_restart(name);
+}
+
+/* dpkg knows a file only by the path in its package, which may or may not begin with /usr. */
+void apt_list_owners(struct strv *ret, const struct strv *files)
+{
+    STRV argv = {0}, owners = {0};
+    strv_split(&argv, "dpkg-query --search --", " ");
+    for (uint32_t i = 0; i < files->count; i++) {
+        const char *path = files->list[i];
+        if (strpbrk(path, "*?[\\") == NULL) {
+            path += starts_with(path, "/usr/") ? strlen("/usr") : 0;
+            strv_add(&argv, path);
+            strv_addf(&argv, "/usr%s", path);
+        }
+    }
+    NODE_TOOL tool = {.argv = (const char *const *)argv.list, .limit_ms = QUERY_MS};
+    node_tool_run(&tool); /* it fails if any path has no owner */
+    for (char *rest = tool.output, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        const char *end = strstr(line, ": /");
+        if (end != NULL && !starts_with(line, "diversion ") && !starts_with(line, "local ")) {
+            strv_split_n(&owners, line, (size_t)(end - line), ", ");
+        }
+    }
+    CAU_AT_END(apt_state_done) struct apt_state state = {0};
+    free(apt_state_read(&state));
+    for (uint32_t i = 0; i < state.count; i++) {
+        if (strv_contains(&owners, state.list[i].full)) {
+            strv_add(ret, state.list[i].name);
+        }
+    }
 }
 
 char *apt_needrestart(const struct apt_options *options)

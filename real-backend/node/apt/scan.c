@@ -19,6 +19,7 @@
 #include "real-backend/node/packages/essential.h"
 #include "real-backend/node/packages/missing.h"
 #include "real-backend/node/packages/proxy.h"
+#include "real-backend/node/packages/restart.h"
 #include "real-backend/node/packages/room.h"
 
 #include <stdlib.h>
@@ -357,7 +358,7 @@ static bool has_kernel_image(const struct apt_package *package)
 }
 
 static void offer_change(const struct scan *scan, const struct apt_change *change, const char *cves,
-                         const char *no_space)
+                         const char *no_space, const struct strv *predicted)
 {
     const struct apt_package *package = apt_state_find(&scan->state, change->name);
     bool restart = scan->options.release != NULL || apt_wants_restart(change->name) ||
@@ -381,7 +382,7 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
         .security = apt_origin_is_security(change->origins),
         .advisories = *cves != '\0' ? cves : NULL,
         .size = change->size,
-        .restart = restart,
+        .restart = restart || pkg_is_restart_predicted(predicted, change->name, change->old),
         .long_restart_hint = restart && change->size > PKG_LONG_RESTART,
         .feature_set = pkg_changes_feature_set(change->name, change->old, change->version),
         .cluster_stack = pkg_replaces_stack(change->name, change->old),
@@ -396,8 +397,9 @@ static void offer_changes(const struct scan *scan)
     }
     apt_find_new_cves(&cves, &scan->options, &ids);
     CAU_OWNED char *no_space = apt_undo_predict_space(scan->request, &scan->state, &scan->changes);
+    STRV predicted = pkg_predict_restarts(&scan->options.common, ids.count, apt_list_owners);
     for (uint32_t i = 0; i < scan->changes.count; i++) {
-        offer_change(scan, &scan->changes.list[i], cves.list[i], no_space);
+        offer_change(scan, &scan->changes.list[i], cves.list[i], no_space, &predicted);
     }
 }
 

@@ -48,35 +48,80 @@ static bool has_our_root(const char *pid)
            ours.st_ino == theirs.st_ino;
 }
 
-/* Lines are "ADDRESSES r-xp OFFSET DEVICE INODE PATH (deleted)", see proc(5). Shared memory and
+/* Adds the programs and libraries that a process has mapped. Returns whether one was replaced.
+ *
+ * Lines are "ADDRESSES r-xp OFFSET DEVICE INODE PATH (deleted)", see proc(5). Shared memory and
  * generated code are deleted files too, but do not lie where packages put programs. */
-static bool runs_replaced_code(const char *pid)
+static bool list_code(const char *pid, struct strv *files)
 {
     static const char *const places[] = {"/usr/*", "/lib*", "/bin/*", "/sbin/*", "/opt/*"};
     CAU_OWNED char *maps = read_process_file(pid, "maps");
+    bool replaced = false;
     for (char *rest = maps, *line; (line = strsep(&rest, "\n")) != NULL;) {
         const char *path = strchr(line, '/');
-        if (path != NULL && fnmatch("* r?x[ps] * (deleted)", line, 0) == 0 &&
+        if (path != NULL && fnmatch("* r?x[ps] *", line, 0) == 0 &&
             pkg_fits_one(places, ARRAY_SIZE(places), path)) {
-            return true;
+            replaced |= ends_with(path, " (deleted)");
+            strv_add_once(files, path);
         }
     }
-    return false;
+    return replaced;
 }
 
-char *pkg_find_stale_services(void)
+/* Returns whether a process is Patroni's, or a resource that Pacemaker has started. Pacemaker adds
+ * a drop-in to each unit that it starts, and its other resources run in its own unit. */
+static bool ends_with_drain(const char *pid, const char *service)
 {
-    STRV services = {0}, processes = {0};
+    if (streq(service, "pacemaker.service")) {
+        CAU_OWNED char *name = read_process_file(pid, "comm");
+        return !starts_with(wire_text(name), "pacemaker");
+    }
+    return strstr(service, "patroni") != NULL ||
+           node_has("/run/systemd/system/%s.d/50-pacemaker.conf", service);
+}
+
+/* Lists the code of the system services, and those services that run replaced code. */
+static void inspect_services(bool after_drain, struct strv *files, struct strv *stale)
+{
+    STRV processes = {0};
     node_list_dir("/proc", &processes);
     for (uint32_t i = 0; i < processes.count; i++) {
         const char *pid = processes.list[i];
         CAU_OWNED char *service = isdigit((unsigned char)*pid) ? service_of(pid) : NULL;
-        if (service != NULL && !strv_contains(&services, service) && has_our_root(pid) &&
-            runs_replaced_code(pid)) {
-            strv_add(&services, service);
+        if (service != NULL && !(after_drain && ends_with_drain(pid, service)) &&
+            has_our_root(pid) && list_code(pid, files)) {
+            strv_add_once(stale, service);
         }
     }
-    return pkg_services_reason(&services);
+}
+
+char *pkg_find_stale_services(void)
+{
+    STRV files = {0}, stale = {0};
+    inspect_services(false, &files, &stale);
+    return pkg_services_reason(&stale);
+}
+
+struct strv pkg_predict_restarts(const struct pkg_options *options, uint32_t update_count,
+                                 pkg_owner_query *list_owners)
+{
+    STRV files = {0}, stale = {0};
+    struct strv packages = {0};
+    if (options->need_restart && update_count > 0) {
+        inspect_services(true, &files, &stale);
+    }
+    if (stale.count > 0) {
+        strv_add(&packages, "*");
+    } else if (files.count > 0) {
+        list_owners(&packages, &files);
+    }
+    return packages;
+}
+
+bool pkg_is_restart_predicted(const struct strv *predicted, const char *name, const char *old)
+{
+    /* The cluster's own daemons are stopped while their packages are installed. */
+    return pkg_words_fit(predicted, name) && !pkg_replaces_stack(name, old);
 }
 
 /* ---- the update that stands for a restart ---- */

@@ -15,6 +15,19 @@ char *pkg_services_reason(const struct strv *services);
  * nodes whose package manager cannot answer. */
 char *pkg_find_stale_services(void);
 
+/* Adds the installed packages that own the files, by their names in a scan. */
+typedef void pkg_owner_query(struct strv *ret, const struct strv *files);
+
+/* Lists, as patterns, the packages whose code a system service will still run after the drain. If
+ * a service runs replaced code already, every update leads to a restart.
+ *
+ * This is only for scans, plans and forecasts. The check after the installation decides. */
+struct strv pkg_predict_restarts(const struct pkg_options *options, uint32_t update_count,
+                                 pkg_owner_query *list_owners);
+
+/* Looks up the update of a package in that list. `old` is its installed version, or "". */
+bool pkg_is_restart_predicted(const struct strv *predicted, const char *name, const char *old);
+
 /* Should a scan of this plug-in that finds no update look for a reason? Not if the node is known to
  * need a restart, or if an installation of this run has asked already. */
 bool pkg_may_offer_restart(const struct plugin_request *request, const char *plugin);

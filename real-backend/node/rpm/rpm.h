@@ -72,6 +72,8 @@ struct rpm_state {
 
 /* Adds the packages that `rpm -q` finds. `more` may be NULL. Returns NULL or a message. */
 char *rpm_query(struct rpm_list *ret, const char *arguments, const struct strv *more);
+/* Adds the keys of the installed packages that own the files. */
+void rpm_list_owners(struct strv *ret, const struct strv *files);
 
 /* Adds the configuration files of all installed packages. */
 void rpm_list_configuration(struct strv *ret);

@@ -464,7 +464,7 @@ static bool narrow(struct rpm_task *task, struct rpm_plan *plan, struct pkg_drif
 
 static void offer_change(const struct rpm_task *task, const struct rpm_plan *plan,
                          const struct rpm_package *change, const struct rpm_list *restart_fixes,
-                         const char *no_undo)
+                         const char *no_undo, const struct strv *predicted)
 {
     const struct rpm_package *here = rpm_newest(&task->state.installed, change);
     const char *old = here == NULL ? "" : here->version;
@@ -486,7 +486,7 @@ static void offer_change(const struct rpm_task *task, const struct rpm_plan *pla
         .security = advisories != NULL,
         .advisories = advisories,
         .size = change->size,
-        .restart = restart,
+        .restart = restart || pkg_is_restart_predicted(predicted, change->key, old),
         .long_restart_hint = restart && change->size > PKG_LONG_RESTART,
         .feature_set = pkg_changes_feature_set(change->name, old, change->version),
         .cluster_stack = pkg_replaces_stack(change->name, old),
@@ -589,8 +589,9 @@ void rpm_scan(struct rpm_task *task)
     }
     rpm_report_release(&task->state, &plan);
     CAU_OWNED char *no_undo = rpm_undo_predict_all(task, &plan);
+    STRV predicted = pkg_predict_restarts(&task->options, plan.changes.count, rpm_list_owners);
     for (uint32_t i = 0; i < plan.changes.count; i++) {
-        offer_change(task, &plan, &plan.changes.list[i], &restart_fixes, no_undo);
+        offer_change(task, &plan, &plan.changes.list[i], &restart_fixes, no_undo, &predicted);
     }
     for (uint32_t i = 0; i < task->state.unfinished.count; i++) {
         const struct rpm_package *package = &task->state.unfinished.list[i];

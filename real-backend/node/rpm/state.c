@@ -43,6 +43,15 @@ char *rpm_query(struct rpm_list *ret, const char *arguments, const struct strv *
     return NULL;
 }
 
+void rpm_list_owners(struct strv *ret, const struct strv *files)
+{
+    RPM_LIST owners = {0};
+    free(rpm_query(&owners, "--file --", files));
+    for (uint32_t i = 0; i < owners.count; i++) {
+        strv_add_once(ret, owners.list[i].key);
+    }
+}
+
 void rpm_list_configuration(struct strv *ret)
 {
     static const char *const argv[] = {"rpm", "-qa", "--configfiles", NULL};

@@ -174,7 +174,13 @@ void plan_output_changes(struct output *out, const struct plan *plan)
                         security.count == 1 ? "" : "es");
     }
     uint32_t restarts = plan->answer.forecast.timeline.restarts;
-    output_field(out, "Changes", "%s; %u restart%s%s%s", text.data, restarts, plan_plural(restarts),
+    /* On real nodes, only the installation shows whether a restart is needed. */
+    bool is_prediction = plan->captured != NULL && json_count(plan->updates) > 0;
+    const char *doubt = restarts < plan->question.scenario->node_count
+                            ? " expected, but an installation can ask for more"
+                            : " expected";
+    output_field(out, "Changes", "%s; %u restart%s%s%s%s", text.data, restarts,
+                 plan_plural(restarts), is_prediction ? doubt : "",
                  plan->removes ? "; packages are also removed (see the notes)" : "",
                  plan->leaves_out ? "; some updates are left out (see the notes)" : "");
     output_side_effects(out, plan);
@@ -236,7 +242,8 @@ static void output_row(struct output *out, const struct plan *plan, const cJSON 
         cau_text_item(&remarks, "; ", "%s", mark);
     }
     if (json_get_bool(update, "RebootExpected")) {
-        cau_text_item(&remarks, "; ", "needs a restart");
+        cau_text_item(&remarks, "; ",
+                      plan->captured != NULL ? "restart expected" : "needs a restart");
     }
     if (plan->question.scenario->options.keep_old_packages && is_irreversible(plan, update)) {
         cau_text_item(&remarks, "; ", "cannot be undone: %s", obstacle);

@@ -30,13 +30,22 @@ day=$(date -u -d '+3 days' +%F)
 TZ=Asia/Tokyo make_plan 0 --window "$day 22:00-23:00"
 expect_json "$plan/plan.json" '[.Updates[] | [.Nodes, .CanUndo]] | sort == [[["n1"], true], [["n2"], false]]'
 expect_match "$plan/index.html" 'n2.*too little space'
+expect_match "$plan/index.html" '; 0 restarts expected, but '
 TZ=UTC ends 5 run --plan "$plan" --force --no-wait
 expect_match "$tmp/err" "$day 22:00 JST"
 TZ=ODD-1:17 make_plan 64 --window "$day 22:00-23:00"
 unset TZ
 
-echo "the space is gone when the run starts"
+echo "a restart that only the second node expects is in the forecast"
 space 2g
+script=$paper/n2/apt/dpkg/info/tls.postinst
+echo '# reboot-required' >>"$script"
+make_plan 0
+expect_match "$plan/index.html" '; 2 restarts expected'
+expect_match "$plan/index.html" '<td>n2</td><td>restart expected'
+sed -i '$d' "$script"
+
+echo "the space is gone when the run starts"
 make_plan 0
 expect_json "$plan/plan.json" '[.Updates[] | [.Nodes, .CanUndo]] == [[["n1", "n2"], true]]'
 space 300m
