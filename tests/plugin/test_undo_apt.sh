@@ -61,7 +61,7 @@ preinst=false build client 2
 publish
 upgrade 3
 holds "the original file is preferred" cmp "$(store 3)/server_1-1.deb" "$root/srv/main/server_1-1_all.deb"
-holds "only the last two runs keep files" test ! -e "$(store 1)" -a -e "$(store 2)"
+holds "recent runs keep their files" test -e "$(store 1)/app_1-1.deb" -a -e "$(store 2)"
 rollback 3
 succeeds "an installation that broke dependencies is undone"
 holds "completely" eval 'is server 1 && is client 1'
@@ -69,9 +69,13 @@ holds "completely" eval 'is server 1 && is client 1'
 # ---- refusals ----
 
 pending mariadb-server
+touch -d '31 days ago' "$(store 1)/installing"
+touch -d '29 days ago' "$(store 2)/installing"
 packages='"keep_old":true,"keep_earlier":true' stage 4
 notes "a database is announced" no-undo UndoAnyway=mariadb-server
-holds "a marked node keeps all files" test -e "$(store 2)"
+holds "a marked node keeps all files" test -e "$(store 1)"
+stage 4
+holds "others keep them for 30 days" test ! -e "$(store 1)" -a -e "$(store 2)"
 forward Install 4
 backward Scan 4
 refuses "and refused" "UndoAnyway=mariadb-server"
@@ -251,6 +255,31 @@ holds "nothing more is kept for a run that cannot be undone" test ! -e "$(store 
 
 # ---- a full disk ----
 
+# Gives a run an old package. The file takes no space unless COMMAND is fallocate.
+keep_file() { # RUN DAYS-AGO SIZE [COMMAND]
+    mkdir -p "$(store "$1")"
+    touch -d "$2 days ago" "$(store "$1")/installing"
+    ${4-truncate -s} "$3" "$(store "$1")/old.deb"
+}
+files_are() { # WHAT RUNS
+    holds "$1" test "$(cd "$root/var/lib/caucus/undo" && echo */old.deb | sed 's|[^ ]*\(..\)/old.deb|\1|g')" = "$2"
+}
+
+mount -t tmpfs -o mode=700,size=520m tmpfs "$root/var/lib/caucus/undo"
+keep_file 51 2 2G
+keep_file 52 3 2G
+keep_file 53 1 1M
+pending large
+forward Scan ''
+says "a prediction counts on the space of older runs" large=2 '.undo_obstacle == ""'
+files_are "but deletes nothing" '51 52 53'
+stage 54
+files_are "the oldest run makes way at the limit of the store" '51 53'
+keep_file 55 4 10M 'fallocate -l'
+stage 56
+files_are "and for the margin of the disk" '51 53'
+holds "so that the new run can be undone" test -e "$(store 56)/large_1-1.deb"
+
 mount -t tmpfs -o mode=700,size=1m tmpfs "$root/var/lib/caucus/undo"
 pending small
 stage 8
@@ -271,4 +300,14 @@ pending tight
 forward Scan 11
 offers "old packages give way to an update" tight=2
 holds "they are deleted" test ! -e "$(store 10)/old.deb"
+keep_file 12 1 3M 'fallocate -l'
+keep_file 13 3 15M 'fallocate -l'
+keep_file 14 2 1M 'fallocate -l'
+forward Scan 11
+offers "those of recent runs too" tight=2
+files_are "the oldest first" '12 14'
+keep_file 12 1 20M 'fallocate -l'
+forward Scan 11
+notes "and at last those of the latest run" no-undo /var/lib/caucus/undo
+holds "which are deleted" test ! -e "$(store 12)/old.deb"
 finish_said

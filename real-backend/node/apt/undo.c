@@ -522,7 +522,7 @@ char *apt_undo_predict_space(const struct plugin_request *request, const struct 
         files += apt_is_present(old) ? old->installed : 0;
     }
     return undo_is_predicted(request) && changes->count > 0
-               ? undo_predict_space(files, installation, download)
+               ? undo_predict_space(request, files, installation, download)
                : NULL;
 }
 

@@ -181,6 +181,10 @@ static bool reclaim(const struct room *room, const struct place *place, uint64_t
         find_place(room, store, about.st_dev) != place || undo_store_size() < lacking) {
         return false;
     }
+    if (undo_store_reclaim(scan, lacking)) {
+        plugin_say_note("undo", "the updates need the space of the oldest packages in " UNDO_ROOT);
+        return true;
+    }
     if (*scan->run != '\0') {
         undo_delete_files("");
     }

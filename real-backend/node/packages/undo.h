@@ -98,7 +98,8 @@ bool undo_is_predicted(const struct plugin_request *request);
 /* Why staging would keep no old files. `files` are their bytes, or 0 if those are unknown, and
  * `installation` is as in struct undo_staged. `download` is yet to be written. Also sends the note
  * "no-undo". */
-char *undo_predict_space(uint64_t files, uint64_t installation, uint64_t download);
+char *undo_predict_space(const struct plugin_request *request, uint64_t files,
+                         uint64_t installation, uint64_t download);
 
 #define UNDO_UNKNOWN_DONORS "apt-cache could not show what the updates replace"
 #define UNDO_RELEASE        "a release upgrade has no way back"

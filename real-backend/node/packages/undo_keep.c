@@ -68,11 +68,20 @@ bool undo_retry_query(uint32_t *failures)
     return true;
 }
 
-bool undo_has_space(const char *directory, uint64_t bytes)
+/* Returns how much must be freed to write `bytes` and leave the margin. */
+static uint64_t count_lacking(const char *directory, uint64_t bytes)
 {
     struct statvfs about;
-    return statvfs(directory, &about) == 0 &&
-           (uint64_t)about.f_bavail * about.f_frsize >= bytes + MARGIN;
+    if (statvfs(directory, &about) != 0) {
+        return UINT64_MAX;
+    }
+    uint64_t available = (uint64_t)about.f_bavail * about.f_frsize;
+    return available < bytes + MARGIN ? bytes + MARGIN - available : 0;
+}
+
+bool undo_has_space(const char *directory, uint64_t bytes)
+{
+    return count_lacking(directory, bytes) == 0;
 }
 
 void undo_staged_clear(struct undo_staged *staged)
@@ -115,24 +124,29 @@ static void extend_record(struct undo_record *record, const struct undo_staged *
     }
 }
 
-static char *check_space(const char *directory, uint64_t files, uint64_t installation)
+/* Makes space at the expense of older runs. Returns a message if that is not enough. */
+static char *make_space(const struct plugin_request *request, const char *directory, uint64_t files,
+                        uint64_t installation)
 {
-    if (undo_store_size() + files > STORE_MAX) {
+    uint64_t total = undo_store_size() + files;
+    if (total > STORE_MAX && !undo_store_reclaim(request, total - STORE_MAX)) {
         return xstrdup("the old packages would take more than 4 GiB in " UNDO_ROOT);
     }
-    return undo_has_space(directory, files + installation)
+    return undo_store_reclaim(request, count_lacking(directory, files + installation))
                ? NULL
                : xstrdup("there is too little space for the old packages in " UNDO_ROOT);
 }
 
-char *undo_predict_space(uint64_t files, uint64_t installation, uint64_t download)
+char *undo_predict_space(const struct plugin_request *request, uint64_t files,
+                         uint64_t installation, uint64_t download)
 {
     CAU_OWNED char *directory = node_path(UNDO_ROOT);
     /* Before the first run, the store does not exist. */
     for (char *slash; access(directory, F_OK) != 0 && (slash = strrchr(directory, '/')) != NULL;) {
         slash[slash == directory] = '\0';
     }
-    char *why = check_space(directory, files > 0 ? files : installation, installation + download);
+    char *why =
+        make_space(request, directory, files > 0 ? files : installation, installation + download);
     if (why != NULL) {
         plugin_say_note("no-undo", "a run could not be undone on this node: %s", why);
     }
@@ -174,13 +188,14 @@ static char *keep_files(const struct undo *undo, struct undo_record *record, uin
     if (wanted.count == 0) {
         return NULL;
     }
-    char *why = check_space(record->directory, size > 0 ? size : installation, installation);
+    char *why =
+        make_space(undo->request, record->directory, size > 0 ? size : installation, installation);
     if (why != NULL) {
         return why;
     }
     plugin_say_progress("keeping the old packages");
     undo->manager->fetch(undo->context, record, &wanted);
-    why = check_space(record->directory, 0, installation);
+    why = make_space(undo->request, record->directory, 0, installation);
     if (why != NULL) {
         undo_delete_files(undo->request->run);
         return why;

@@ -10,9 +10,11 @@
 #include <fts.h>
 #include <inttypes.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
-#define FORMAT 1
+#define FORMAT      1
+#define RETENTION_S (30 * 24 * 3600)
 
 static const struct cau_field list_package[] = {
     NEEDED(struct undo_package, name, TEXT),     NEEDED(struct undo_package, version, TEXT),
@@ -278,8 +280,33 @@ void undo_store_prune(const char *run)
     undo_store_list_kept(run, false, &kept);
     for (uint32_t i = 0; i < runs.count; i++) {
         CAU_OWNED char *path = xasprintf("%s/%s", root, runs.list[i]);
-        if (!strv_contains(&kept, runs.list[i])) {
+        if (!strv_contains(&kept, runs.list[i]) &&
+            time(NULL) - undo_phase_began(runs.list[i], UNDO_INSTALLING) > RETENTION_S) {
             cau_remove_tree(path, false);
         }
     }
+}
+
+bool undo_store_reclaim(const struct plugin_request *request, uint64_t bytes)
+{
+    CAU_OWNED char *root = node_path(UNDO_ROOT);
+    STRV runs = {0}, kept = {0}, by_age = {0};
+    node_list_dir(root, &runs);
+    undo_store_list_kept(request->run, request->packages.keep_earlier, &kept);
+    for (uint32_t i = 0; i < runs.count; i++) {
+        if (!strv_contains(&kept, runs.list[i])) {
+            strv_addf(&by_age, "%020" PRId64 " %s/%s",
+                      phase_began_ms(runs.list[i], UNDO_INSTALLING), root, runs.list[i]);
+        }
+    }
+    strv_sort(&by_age);
+    uint64_t freed = 0;
+    uint32_t count = 0;
+    while (freed < bytes && count < by_age.count) {
+        freed += visit_files(strchr(by_age.list[count++], ' ') + 1, false);
+    }
+    for (uint32_t i = 0; freed >= bytes && *request->run != '\0' && i < count; i++) {
+        visit_files(strchr(by_age.list[i], ' ') + 1, true);
+    }
+    return freed >= bytes;
 }

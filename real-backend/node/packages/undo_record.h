@@ -79,10 +79,16 @@ uint64_t undo_store_size(void);
 /* Deletes the package files of a run, or with "" those of all runs. The records stay. */
 void undo_delete_files(const char *run);
 
-/* Lists the runs whose records stay when `run` is staged. With `keeps_all`, these are all. */
+/* Lists the runs that are kept whatever their age: `run`, and the last other one that installed
+ * something. With `keeps_all`, these are all. */
 void undo_store_list_kept(const char *run, bool keeps_all, struct strv *ret);
 
-/* Deletes what other runs have kept, except for the last one that installed something. */
+/* Deletes the remaining runs, unless they began to install within the last 30 days. */
 void undo_store_prune(const char *run);
+
+/* Frees `bytes` by deleting package files of the remaining runs, the oldest run first. Returns
+ * false, and deletes nothing, if they have too few. A request outside a run only gets the answer.
+ */
+bool undo_store_reclaim(const struct plugin_request *request, uint64_t bytes);
 
 #endif

@@ -431,8 +431,9 @@ char *rpm_undo_predict_all(const struct rpm_task *task, const struct rpm_plan *p
         return NULL;
     }
     const char *obstacle = find_obstacle(task, plan);
-    return obstacle != NULL ? xstrdup(obstacle)
-                            : undo_predict_space(0, estimate_installation(plan), plan->download);
+    return obstacle != NULL
+               ? xstrdup(obstacle)
+               : undo_predict_space(task->request, 0, estimate_installation(plan), plan->download);
 }
 
 char *rpm_undo_predict(const struct rpm_task *task, const struct rpm_plan *plan,
