@@ -68,6 +68,7 @@ static void add_account(struct output *out, const struct run *run, const struct 
     cau_items_of_run(&all, report, sheet_read_rollback(&rollback, dir), context);
     output_lead(out, sheet_tone(run), "%s%s.", brief.verdict,
                 run->unexpected_count > 0 ? ", with unexpected downtime" : "");
+    output_field(out, "Reason", "%s", json_get_string(context, "Reason", ""));
     add_lines(out, &own, "Cause");
     const struct cau_item *undone = cau_items_find(&all, CAU_ITEM_ROLLBACK);
     output_field(out, "Rollback", "%s", undone != NULL ? undone->detail : "");

@@ -86,6 +86,44 @@ void node_keep(struct node_job *job)
     }
 }
 
+/* Returns whether a run has begun an installation or a rollback on any node. */
+static bool has_installed(const char *folder)
+{
+    STRV names = {0};
+    node_list_dir(folder, &names);
+    for (uint32_t i = 0; i < names.count; i++) {
+        const char *name = names.list[i];
+        bool has_states = starts_with(name, "records") || streq(name, "report.json");
+        CAU_OWNED char *path = xasprintf("%s/%s", folder, name);
+        CAU_OWNED char *text = has_states ? stored_read(path, &(size_t){0}) : NULL;
+        if (starts_with(name, "installed-") || strstr(wire_text(text), "\"Installing\"") != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `quotas` says how many more runs are kept: first without an installation, then with one. */
+static void keep_or_remove(void *quotas, const char *folder)
+{
+    size_t *left = (size_t *)quotas + has_installed(folder);
+    if (*left > 0) {
+        --*left;
+    } else {
+        cau_remove_tree(folder, false);
+    }
+}
+
+/* Removes the oldest runs. Those that installed nothing are counted separately, so that a nightly
+ * schedule does not erase what the audit and a rollback need. */
+static void prune_runs(const char *current)
+{
+    size_t count = runs_kept(), runs[] = {count, count}, role_runs[] = {count, count};
+    keep_or_remove(runs, current); /* counts it; the limit is at least 1 */
+    node_latest(NODE_STATE "/runs", is_other_run, SIZE_MAX, keep_or_remove, runs);
+    node_latest(NODE_STATE "/runs", is_roles_run, SIZE_MAX, keep_or_remove, role_runs);
+}
+
 /* Removes a report that nobody can read any more, and counts it. Records stay: a new report can be
  * made of them. */
 static void drop_damaged(void *count, const char *folder)
@@ -168,8 +206,10 @@ void node_save(struct node_job *job)
     CAU_OWNED char *folder = node_path(NODE_STATE "/runs/%s", run);
     CAU_OWNED char *path = node_path(NODE_STATE "/runs/%s/%s", run, name);
     saving = request;
-    node_prune(NODE_STATE "/runs", is_other_run, runs_kept() - 1);
-    node_prune(NODE_STATE "/runs", is_roles_run, runs_kept());
+    /* Pruning reads all runs, so it happens only at a run's beginning and end. */
+    if (access(folder, F_OK) != 0 || (streq(name, "report.json") && request->offset == 0)) {
+        prune_runs(folder);
+    }
     int rc = cau_make_dirs(folder, 0700);
     if (rc == 0) {
         rc = store(request, folder, path);

@@ -23,15 +23,16 @@ listed() { # STATUSES FLAG...
     here 0 report list local --format json "$@"
     is '[.Runs[].Status] | join(" ")' "\"$statuses\""
 }
-update() { # CODE DIR PROGRAM
+update() { # CODE DIR PROGRAM [REASON]
     here "$1" run local --force --out "$2" --max-retries-per-node 0 --cau-plugin-name exec \
-        --cau-plugin-arguments "Id=$2;Title='=1+1<b>';Command=$3"
+        --cau-plugin-arguments "Id=$2;Title='=1+1<b>';Command=$3" ${4:+--reason "$4"}
 }
 
 listed ""
 here 65 report show local
 update 0 first /bin/true
-update 0 second /bin/true
+reason='=CHG-4711, <i>"now"'
+update 0 second /bin/true "$reason"
 first=$(jq -r .ClusterResult.RunId first/report.json)
 listed "Succeeded Succeeded" --since 1d
 is '.Runs[0] | [.RunId, .SucceededNodes, .InstalledUpdates, .DamagedFiles]' "[\"$first\",1,1,null]"
@@ -45,6 +46,17 @@ here 0 report show local "${first%%-*}" --format csv --table updates
 expect_match out "first,'=1+1<b>"
 here 0 report show local --format html
 expect_match out '=1+1&lt;b&gt;'
+for command in 'show local' 'list local'; do
+    # shellcheck disable=SC2086 # two words
+    here 0 report $command
+    expect_match out "Reason:\? *$reason\$"
+done
+listed "Succeeded Succeeded"
+is '[.Runs[].Reason]' '[null,"=CHG-4711, <i>\"now\""]'
+here 0 report list local --format csv
+expect_match out ",\"'=CHG-4711, <i>\"\"now\"\"\"\$"
+ends 0 report second --format text
+expect_match out "^Reason  *$reason\$"
 here 65 report show local xyz
 here 65 report show ./first
 expect_wording err first
@@ -70,6 +82,7 @@ here 2 report export local --out audit
 for file in report.html report.json junit.xml nodes.csv updates.csv; do
     want "one $file must be exported" [ "$(find audit -name $file -size +0 | wc -l)" -eq 1 ]
 done
+expect_match audit/index.html '<td>=CHG-4711, &lt;i&gt;'
 expect_match audit/runs.csv "^$first,,,Damaged,"
 want "the index must link to the page" [ -s "audit/$(sed -n 's/.*href="\([^"]*\)".*/\1/p' audit/index.html)" ]
 here 65 report export local --out audit
@@ -104,9 +117,23 @@ here 0 report keep local 2 --format json
 want "the number as JSON" [ "$(jq '.[0].Keeps' out)" = 2 ]
 update 0 third /bin/true
 want "two runs must be kept" [ "$(find $kept -name report.json | wc -l)" -eq 2 ]
+
+# Runs that install nothing are counted separately. The run with two coordinators installed only on other nodes, and
+# is made an unfinished one. The role's directories follow the same rule.
+rm "$kept/$id/report.json"
+cp -r third $kept/third.role
+for night in 1 2 3; do
+    update 0 quiet$night '/bin/true;Check=/bin/true'
+    cp -r quiet$night $kept/quiet$night.role
+done
+update 0 quiet4 '/bin/true;Check=/bin/true'
+here 0 report list local --format json
+is '[.Runs[].InstalledUpdates > 0]' '[true,false,false,true]'
+want "the role's update must be kept" [ "$(cd $kept && echo ./*.role)" = './quiet2.role ./quiet3.role ./third.role' ]
+rm -r $kept/*.role
 echo none >$kept/../keep-runs
 update 0 fourth /bin/true
-want "a damaged number must cost no run" [ "$(find $kept -name report.json | wc -l)" -eq 3 ]
+want "a damaged number must cost no run" [ "$(find $kept -name report.json | wc -l)" -eq 4 ]
 
 # status
 : >node/run/reboot-required

@@ -5,6 +5,7 @@
  *     "Marks": [{Node, Reason, Undone, Suspects}]     as in `caucus status --format json`;
  *                                                     a simulation may add UndoRefused
  *     "Warnings": ["..."]
+ *     "Reason": "CHG-4711"                            the option --reason
  *     "Patroni": true                                 the cluster is of that kind
  *     "Simulation": {
  *         "Faults": ["site west lost power at 40m"],

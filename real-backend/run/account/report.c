@@ -80,6 +80,7 @@ cJSON *run_context(const struct run *run)
     if (run->cluster.kind == KIND_PATRONI) {
         json_put_bool(&json, "Patroni", true);
     }
+    json_put_string(&json, "Reason", run->scenario->options.reason);
     marks_put(&json, marks);
     json_put_string(&json, "Warnings", marks->unreadable ? MARKS_UNREADABLE : NULL);
     json_end(&json);

@@ -29,6 +29,7 @@ void run_upload_starter(struct run *run)
     struct json_writer json = {.out = &text};
     json_begin_object(&json, NULL);
     json_put_string(&json, "StartedBy", who);
+    json_put_string(&json, "Reason", run->scenario->options.reason);
     json_end(&json);
     real_backend_save(run->backend, name, text.data);
 }

@@ -263,7 +263,8 @@ static const struct cau_command verbs[] = {
     VERB("export", EXPORT, " [RUN] --out DIR",
          "Writes the reports of all runs, or of one, into a new directory, with an index."),
     VERB("keep", KEEP, " [N]",
-         "Shows or sets how many runs each node keeps [50]. The next run removes older ones."),
+         "Shows or sets how many runs each node keeps [50]. Runs that installed nothing are "
+         "counted separately. The next run removes older ones."),
 };
 
 int history_command(char **argv)

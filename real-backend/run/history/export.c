@@ -2,6 +2,8 @@
  * renders. */
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
+#include "core/driver/report/context.h"
+#include "core/driver/report/json_tree.h"
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
 #include "core/util/process.h"
@@ -65,6 +67,12 @@ static int fetch(struct history_source *source, const char *run, struct cau_rund
     int code = history_gather(source, run, &one);
     if (code == 0 && (one.count == 0 || one.runs->report == NULL)) {
         return cau_fail("report", CAU_EXIT_INPUT, "run %.8s: no node has a readable copy", run);
+    }
+    if (code == 0 && one.runs->reason != NULL) {
+        JSON_OWNED *context = xcheck(cJSON_CreateObject());
+        json_set_string(context, "Reason", one.runs->reason);
+        CAU_OWNED char *name = xasprintf("%s/" CAU_CONTEXT_FILE, run), *text = json_print(context);
+        code = put(dir, name, text);
     }
     code = code != 0 ? code : put(dir, records, one.runs->records);
     return code != 0 ? code : put(dir, report, one.runs->report);

@@ -141,7 +141,12 @@ static void offer_starter(struct history_run *run, uint64_t epoch, const char *t
 {
     JSON_OWNED *file = cJSON_Parse(text);
     const char *who = json_get_string(file, "StartedBy", NULL);
-    if (who != NULL && (run->started_by == NULL || epoch < run->first_epoch)) {
+    const char *reason = json_get_string(file, "Reason", "");
+    bool is_first = run->started_by == NULL || epoch < run->first_epoch;
+    if (*reason != '\0' && (is_first || run->reason == NULL)) {
+        cau_replace(&run->reason, cau_plain_line(xstrdup(reason)));
+    }
+    if (who != NULL && is_first) {
         cau_replace(&run->started_by, cau_plain_line(xstrdup(who)));
         run->first_epoch = epoch;
     }
@@ -317,6 +322,7 @@ void history_done(struct history *history)
         free(run->records);
         free(run->report);
         free(run->started_by);
+        free(run->reason);
     }
     free(history->runs);
 }

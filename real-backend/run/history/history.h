@@ -20,6 +20,7 @@ struct history_run {
     char *records, *report; /* report: NULL if nothing can be read */
     char *started_by;       /* who has started its first coordinator; NULL: not known */
     uint64_t first_epoch;   /* of that coordinator */
+    char *reason;           /* its --reason, or else a successor's, as one line; NULL: none */
 };
 
 struct history {

@@ -29,6 +29,7 @@ static const struct column {
     {"LeftOut", "left_out", "Left out", false},
     {"Cause", "cause", "Cause", false},
     {"StartedBy", "started_by", "Started by", false},
+    {"Reason", "reason", "Reason", false},
 };
 #define COLUMNS (ARRAY_SIZE(columns))
 
@@ -101,7 +102,8 @@ static void add_row(void *to, const struct history_run *run, add_cell *add)
         unexpected.data,
         left_out,
         cause,
-        wire_text(run->started_by)};
+        wire_text(run->started_by),
+        wire_text(run->reason)};
     for (size_t i = 0; i < COLUMNS; i++) {
         add(to, &columns[i], cells[i]);
     }
@@ -137,6 +139,9 @@ static void as_text(struct cau_text *ret, const struct history *history, const c
         CAU_OWNED char *left_out = cau_left_out_brief(&run->result.left_out);
         cau_text_printf(ret, "%s%s%s\n", unexpected.data, *left_out != '\0' ? "  LEFT OUT: " : "",
                         left_out);
+        if (run->reason != NULL) {
+            cau_text_printf(ret, "          Reason: %s\n", run->reason);
+        }
         CAU_OWNED char *cause = cause_of(run);
         if (*cause != '\0') {
             cau_text_printf(ret, "          %s\n", cause);
@@ -188,7 +193,7 @@ static void as_csv(struct cau_text *ret, const struct history *history)
 static void html_cell(void *ret, const struct column *column, const char *value)
 {
     bool alarm =
-        column >= &columns[COLUMNS - 4] && column < &columns[COLUMNS - 1] && *value != '\0';
+        column >= &columns[COLUMNS - 5] && column < &columns[COLUMNS - 2] && *value != '\0';
     cau_text_say(ret, alarm ? "<td class=\"bad\">" : "<td>");
     cib_escape(ret, value);
 }
