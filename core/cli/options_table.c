@@ -4,6 +4,7 @@
 #include "core/cli/calendar.h"
 #include "core/cli/hooks.h"
 #include "core/cli/minimum.h"
+#include "core/driver/advisories.h"
 #include "core/util/text.h"
 
 #include <ctype.h>

@@ -4,9 +4,10 @@
 #include "core/cli/talk.h"
 #include "core/util/owned.h"
 
-#define REAL_RUN   (CAU_USE_UPDATE | CAU_USE_ROLLBACK)
-#define NO_RUN     (CAU_USE_RECOVER | CAU_USE_EXCLUDE)
-#define SIMULATION (CAU_USE_SIMULATE_FILE | CAU_USE_SIMULATE_LIVE)
+#define REAL_RUN    (CAU_USE_UPDATE | CAU_USE_ROLLBACK)
+#define ALL_UPDATES "on simulated plug-ins, which install or undo all updates of the scenario"
+#define NO_RUN      (CAU_USE_RECOVER | CAU_USE_EXCLUDE)
+#define SIMULATION  (CAU_USE_SIMULATE_FILE | CAU_USE_SIMULATE_LIVE)
 
 static const struct {
     const char *option;
@@ -28,8 +29,12 @@ static const struct {
     {"reason", CAU_USE_EXCLUDE | CAU_USE_LOCK_SHOW | CAU_USE_LOCK_RELEASE,
      "unless the lock is taken"},
     {"force", CAU_USE_LOCK_SHOW, "when the lock is only shown"},
-    {"cau_plugin_arguments", CAU_USE_SIMULATE_FILE,
-     "on simulated plug-ins, which install or undo all updates of the scenario"},
+    {"cau_plugin_arguments", CAU_USE_SIMULATE_FILE, ALL_UPDATES},
+    {"security", CAU_USE_SIMULATE_FILE, ALL_UPDATES},
+    {"cve", CAU_USE_SIMULATE_FILE, ALL_UPDATES},
+    {"advisory", CAU_USE_SIMULATE_FILE, ALL_UPDATES},
+    {"package", CAU_USE_SIMULATE_FILE, ALL_UPDATES},
+    {"exclude_package", CAU_USE_SIMULATE_FILE, ALL_UPDATES},
     {"clear_corrupt_reports", SIMULATION, "in a simulation, where no report is damaged"},
     {"confirm", SIMULATION, "in a simulation, which changes nothing"},
     {"force", SIMULATION, "in a simulation, which never asks"},

@@ -2,11 +2,16 @@
 #include "core/driver/advisories.h"
 
 #include "core/util/alloc.h"
+#include "core/util/owned.h"
 
 #include <string.h>
+#include <strings.h>
+#include <unistd.h>
 
-#define CVES_LISTED 10u
-#define DIGITS      "0123456789"
+#define CVES_LISTED    10u
+#define DIGITS         "0123456789"
+#define NAME_BYTES     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ" DIGITS "._+-:~^"
+#define NAME_MAX_BYTES 256
 
 size_t cau_cve_length(const char *text)
 {
@@ -16,6 +21,41 @@ size_t cau_cve_length(const char *text)
     }
     size_t digits = strspn(year + 5, DIGITS);
     return digits >= 4 ? strlen("CVE-2026-") + digits : 0;
+}
+
+bool cau_advisory_is_path(const char *text)
+{
+    return strchr(text, '/') != NULL || ends_with(text, ".json") || access(text, F_OK) == 0;
+}
+
+static bool is_name(const char *text, size_t size, const char *bytes)
+{
+    return size > 0 && size <= NAME_MAX_BYTES && strspn(text, bytes) == size && *text != '-' &&
+           *text != '^';
+}
+
+char *cau_check_cve(const char *text)
+{
+    CAU_OWNED char *number = xasprintf("CVE%s", strncasecmp(text, "CVE", 3) == 0 ? text + 3 : "");
+    return cau_cve_length(number) == strlen(number)
+               ? NULL
+               : xasprintf("expected a number such as CVE-2026-1234, got %.80s", text);
+}
+
+char *cau_check_advisory(const char *text)
+{
+    return cau_advisory_is_path(text) || is_name(text, strlen(text), NAME_BYTES)
+               ? NULL
+               : xasprintf("expected an id without a pattern, or an OSV file, got %.80s", text);
+}
+
+char *cau_check_package(const char *text)
+{
+    const char *version = strchr(text, '=');
+    return is_name(text, strcspn(text, "="), NAME_BYTES "*?") &&
+                   (version == NULL || is_name(version + 1, strlen(version + 1), NAME_BYTES))
+               ? NULL
+               : xasprintf("expected NAME or NAME=VERSION, got %.80s", text);
 }
 
 char *cau_advisories_join(struct strv *ids)

@@ -12,6 +12,15 @@
 /* Returns the length of the CVE number with which the text begins, or 0. */
 size_t cau_cve_length(const char *text);
 
+/* Does the value of --advisory name a file or a directory, rather than an id? */
+bool cau_advisory_is_path(const char *text);
+
+/* These check one value of --cve, --advisory or --package. They return NULL, or a malloc'd message.
+ */
+char *cau_check_cve(const char *text);
+char *cau_check_advisory(const char *text);
+char *cau_check_package(const char *text);
+
 /* Returns the ids as such a text, sorted and each once, as far as they fit. The result is malloc'd,
  * or NULL for an empty list. */
 char *cau_advisories_join(struct strv *ids);

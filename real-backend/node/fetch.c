@@ -86,12 +86,19 @@ void node_fetch(struct node_job *job)
 
 /* Each adds what can be read of a file, and returns whether that is all of it. In brief, the
  * nodes' changes of state are left out, and so are the results of single updates unless they
- * contain the text `search`, which may be NULL. */
+ * contain one of the blank-separated words of `search`. NULL matches none, and "*" all. */
 
 static bool contains(const char *text, size_t size, const char *search)
 {
-    CAU_OWNED char *copy = search != NULL ? xstrndup(text, size) : NULL;
-    return copy != NULL && strcasestr(copy, search) != NULL;
+    CAU_OWNED char *copy = xstrndup(text, search != NULL ? size : 0);
+    STRV words = {0};
+    strv_split(&words, wire_text(search), " ");
+    for (uint32_t i = 0; i < words.count; i++) {
+        if (streq(words.list[i], "*") || strcasestr(copy, words.list[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Copies the array at the cursor, without the elements that lack `search`. */

@@ -141,6 +141,9 @@ static const struct cau_field packages_rows[] = {
     PLAIN(struct wire_packages, may_lack_old, BOOL),
     PLAIN(struct wire_packages, keep_earlier, BOOL),
     PLAIN(struct wire_packages, list_installed, BOOL),
+    PLAIN(struct wire_packages, list_facts, BOOL),
+    PLAIN(struct wire_packages, list_waiting, BOOL),
+    PLAIN(struct wire_packages, refresh, BOOL),
 };
 const struct cau_fields wire_fields_packages =
     WIRE_FIELDS(struct wire_packages, "packages", packages_rows);

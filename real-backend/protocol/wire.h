@@ -72,7 +72,7 @@ enum wire_verb {
     WIRE_CHECK,       /* node, arguments (probe -> operand): notes, see check/probe.h */
     WIRE_HISTORY,     /* run, or none for all runs in brief: notes "RUN/FILE" with what can be read
                          of reports and records, and "damaged" with such a name. In brief, only the
-                         results of those updates are kept that contain `text` */
+                         results of those updates are kept that contain a word of `text` */
     WIRE_KEEP,        /* text: how many runs to keep, or none; the end tells the number */
     WIRE_DEDUPLICATE, /* expect: the lock as it must be; away: ids of nvpairs, of which the first
                          gets the value `text` and the others are deleted */
@@ -176,11 +176,14 @@ struct wire_agent {
 struct wire_packages {
     const char *const *approved; /* see approval.h */
     const char *const *suspects; /* SCAN: ids for the note WIRE_NOTE_WITHDRAWN */
-    const char *advisory;        /* SCAN with list_installed: the id for WIRE_NOTE_FIXED */
+    const char *advisory;        /* SCAN with list_facts: the id for FACTS_EVIDENCE */
     uint32_t approved_count, suspect_count;
     bool only_approved;  /* SCAN: offer no other versions */
     bool allow_missing;  /* SCAN: report approved versions that are unavailable, and go on */
     bool list_installed; /* SCAN: offer nothing, and only send the notes below */
+    bool list_facts;     /* with list_installed: the notes of facts.h replace the first two */
+    bool list_waiting;   /* with list_facts: also find the updates that are waiting */
+    bool refresh;        /* with list_facts: first fetch the repositories' indexes */
     bool keep_old;       /* STAGE: keep the files for a rollback; SCAN: predict that */
     bool must_keep_old;  /* STAGE: fail with WIRE_NOTE_NOT_KEPT if they cannot be kept */
     bool may_lack_old;   /* except for files that cannot be obtained, as was predicted */
@@ -196,9 +199,6 @@ extern const struct cau_fields wire_fields_packages;
 #define WIRE_NOTE_WITHDRAWN  "withdrawn"  /* likewise: suspects that no repository has */
 #define WIRE_NOTE_NOT_KEPT   "not-kept"   /* STAGE: why must_keep_old cannot be met */
 #define WIRE_NOTE_RESTART    "restart"    /* why installed packages are not in effect */
-/* "fixed: NAME=VERSION, NAME<=VERSION": the version that brought an advisory's fix, or one that has
- * it already. The node need not have installed it. */
-#define WIRE_NOTE_FIXED      "fixed"
 
 struct wire_request {
     uint64_t n;      /* rises, from 1 */

@@ -646,6 +646,7 @@ void run_done(struct run *run)
     for (uint32_t i = 0; i < CAU_PLUGINS_MAX; i++) {
         free(run->arguments[i]);
     }
+    cau_table_done(&run->selected);
     cau_journal_free(run->reader);
     real_texts_free(run->texts);
     scenario_free(run->scenario);

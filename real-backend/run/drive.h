@@ -49,6 +49,7 @@ struct run {
     const char *programs[CAU_PLUGINS_MAX];
     struct wire_pair *arguments[CAU_PLUGINS_MAX];
     uint32_t argument_counts[CAU_PLUGINS_MAX];
+    struct cau_table selected;  /* see audit/selection.h */
     char *selection;            /* rollback_selection(), or NULL */
     char *foreseen;             /* the scenario behind the forecast, or NULL */
     char *forecast;             /* what the run will be like, as JSON; or NULL */

@@ -1,5 +1,6 @@
 /* See forecast.h. */
 #include "real-backend/run/forecast.h"
+#include "real-backend/run/audit/selection.h"
 
 #include "core/cli/options_notes.h"
 #include "core/cli/wrap.h"
@@ -189,9 +190,15 @@ static cJSON *select_offers(const cJSON *offers, const struct snapshot *snapshot
     return selected;
 }
 
-static void capture(struct run_captured *ret, const struct cau_options *options, const char *plugin,
+/* `selected` has the arguments of audit/selection.h. */
+static void capture(struct run_captured *ret, const struct cau_options *given,
+                    const struct cau_table *selected, const char *plugin,
                     struct capture_subject subject, struct cau_text *notes)
 {
+    CAU_AT_END(cau_options_done) struct cau_options copy;
+    cau_options_copy(&copy, given);
+    selection_apply(&copy, selected);
+    const struct cau_options *options = &copy;
     const struct snapshot *snapshot = &subject.answer->snapshot;
     CAU_OWNED char **failures = xcalloc(snapshot->node_count, sizeof *failures);
     JSON_OWNED *offers = xcheck(cJSON_CreateArray());
@@ -224,7 +231,7 @@ void run_capture(struct run_captured *ret, const struct run *run, const struct c
                                             .approved = run->texts,
                                             .unscanned = unscanned,
                                             .predicts_undo = run->request->plan.json != NULL};
-    capture(ret, options, run->scenario->plugins[0].name, subject, &notes);
+    capture(ret, options, &run->selected, run->scenario->plugins[0].name, subject, &notes);
 }
 
 /* Reads --approved, which needs the names that the plug-ins would have in a run. */
@@ -287,8 +294,15 @@ static int capture_for_command(struct run_captured *ret, const struct run_reques
                             "scheduler is asked once all remote and guest nodes are excluded\n");
         subject.cib = NULL;
     }
+    CAU_AT_END(cau_table_done) struct cau_table selected = {0};
+    int code = subject.cluster != NULL
+                   ? selection_resolve(&selected, request, subject.cluster, subject.answer, false)
+                   : 0;
+    if (code != 0) {
+        return code;
+    }
     subject.programs = ret->programs = for_plan ? xcheck(cJSON_CreateArray()) : NULL;
-    capture(ret, options, wire_usual_plugin(&subject.answer->look.node), subject, notes);
+    capture(ret, options, &selected, wire_usual_plugin(&subject.answer->look.node), subject, notes);
     return ret->scenario != NULL
                ? 0
                : run_say_why(request, xstrdup(wire_text(ret->why)), CAU_EXIT_INPUT);

@@ -7,6 +7,7 @@
 #include "real-backend/coordinator/session_sudo.h"
 #include "real-backend/run/account/past.h"
 #include "real-backend/run/account/question.h"
+#include "real-backend/run/audit/selection.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
@@ -365,6 +366,29 @@ static void warn_of_other_options(const struct run *run, const struct snapshot *
     }
 }
 
+/* This follows make_plan, because the arguments change as nodes are updated, and the policy's
+ * digest must not. A run that waits for its window would skip the nodes that it has finished. */
+static int select_updates(struct run *run, const struct real_answer *answer)
+{
+    const struct run_request *request = run->request;
+    size_t size = 0;
+    CAU_OWNED void *progress = wire_base64_read(answer->snapshot.progress, &size);
+    if (run->continues && run->plan.takeover == CAU_TAKEOVER_REFUSE && !run->plan.policy.rollback &&
+        selection_is_narrow(&request->options) &&
+        cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
+        run_say(
+            request,
+            "refused: the unfinished run has other options, so its finished nodes would not get "
+            "this selection; let it finish, or end it with `caucus recover %s`",
+            request->cluster);
+        return CAU_EXIT_REFUSED;
+    }
+    int code = selection_resolve(&run->selected, request, &run->cluster, answer, run->continues);
+    selection_apply(&run->scenario->options, &run->selected);
+    selection_apply(&run->scenario->coordinators[0].options, &run->selected);
+    return code;
+}
+
 /* `told` is what the nodes have reported, or NULL. */
 static int plan_from(struct run *run, const struct real_answer *answer, const struct run_told *told)
 {
@@ -376,6 +400,7 @@ static int plan_from(struct run *run, const struct real_answer *answer, const st
     ask_able(run, answer);
     code = run_phases(run, (run_phase *[]){make_plan, check_kinds, NULL});
     code = code != 0 ? code : run_approve(run, &answer->snapshot);
+    code = code != 0 ? code : select_updates(run, answer);
     if (code != 0) {
         return code;
     }

@@ -72,9 +72,13 @@ static uint64_t hash_option(uint64_t hash, const struct cau_options *options,
  * defaults. */
 static uint64_t hash_guard(uint64_t hash, const struct cau_options *options)
 {
-    static const char *const names[] = {"may_stop",           "elects_late",     "recover_limit",
-                                        "stop_cluster_stack", "not_now_windows", "min_spare_votes",
-                                        "min_instances",      "may_lose_writes"};
+    static const char *const names[] = {"may_stop",        "elects_late",
+                                        "recover_limit",   "stop_cluster_stack",
+                                        "not_now_windows", "min_spare_votes",
+                                        "min_instances",   "may_lose_writes",
+                                        "security",        "cve",
+                                        "advisory",        "package",
+                                        "exclude_package"};
     struct cau_options usual;
 
     cau_options_init(&usual);

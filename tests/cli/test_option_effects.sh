@@ -83,6 +83,11 @@ rollback                                 real-09-two-plugins                    
 auto_rollback                            rollback-in-service                      true
 allow_failing_services                   failing-service-refuses-the-run          true
 partial                                  rollback-of-a-fix-is-refused             true
+security                                 none                                     true
+cve                                      none                                     CVE-2026-1001
+advisory                                 none                                     SA-1
+package                                  none                                     app
+exclude_package                          none                                     app
 END
 "$CAUCUS" policy explain | grep -o '^[a-z_]*' | sort >"$tmp/options"
 want "the table must have every option" [ "$(cut -d ' ' -f 1 "$tmp/table" | sort)" = "$(cat "$tmp/options")" ]

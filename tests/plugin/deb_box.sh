@@ -13,7 +13,7 @@ make_deb_root() { # SCRIPT
 }
 
 build() {
-    package "main${fix:+-security}" "$1" "$2-1" ${needs:+"Depends: $needs"} ${header:+"$header"} \
+    package "main${fix:+-security}" "$1" "$2-1" ${needs:+"Depends: $needs"} ${header:+"$header"} ${source:+"Source: $source"} \
         ${replaces:+"Conflicts: $replaces"} ${replaces:+"Replaces: $replaces"}
 }
 publish() {

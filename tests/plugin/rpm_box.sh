@@ -34,10 +34,10 @@ repository_add() {
 }
 
 build() { # also by variable: header (a line of the spec), posttrans, bytes (of its file), reboot (with fix), own_folder,
-    # config_flags (of its conffile), cve (with fix)
+    # config_flags (of its conffile), cve (with fix), source (the name of its source package)
     folder=/${place-usr/share/$1}
     cat >"$root/tmp/spec" <<END
-Name: $1
+Name: ${source-$1}
 Version: $2
 Release: 1
 Summary: test package
@@ -48,6 +48,9 @@ ${needs:+Requires: $needs}
 ${replaces:+Obsoletes: $replaces < $2}
 ${header-}
 %description
+${source:+%package -n $1
+Summary: test package
+%description -n $1}
 %install
 mkdir -p %{buildroot}$folder %{buildroot}/etc
 echo $2 >%{buildroot}$folder/version
@@ -59,7 +62,7 @@ ${postinst:+%post}
 ${postinst-}
 ${posttrans:+%posttrans}
 ${posttrans-}
-%files
+%files ${source:+-n $1}
 ${own_folder:+%dir $folder}
 $folder/version
 ${conffile:+%config${config_flags-(noreplace)} /etc/$1.conf}

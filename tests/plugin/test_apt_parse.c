@@ -53,9 +53,9 @@ static void test_simulation(void)
 static void test_state(void)
 {
     static const char output[] =
-        "tb-slow\tall\t2.0\tinstall\thalf-configured\tok\t7\tslow one\n"
-        "libc6:amd64\tamd64\t2.36-9\tinstall\tinstalled\tok\t13001\tGNU C\tLibrary\n"
-        "libc6:i386\ti386\t2.36-8\thold\tinstalled\tok\t9000\tGNU C Library\n"
+        "tb-slow\tall\t2.0\tinstall\thalf-configured\tok\t7\ttb\t2.0\tslow one\n"
+        "libc6:amd64\tamd64\t2.36-9\tinstall\tinstalled\tok\t13001\tglibc\t2.36-9\tGNU C\tLibrary\n"
+        "libc6:i386\ti386\t2.36-8\thold\tinstalled\tok\t9000\tglibc\t2.36-8\tGNU C Library\n"
         "gone\tall\t\tdeinstall\tnot-installed\tok\t\t\n";
     struct apt_state state;
     apt_parse_state(&state, output, "amd64");
@@ -65,6 +65,7 @@ static void test_state(void)
     CU_ASSERT_FALSE(apt_state_has(&state, "libc6:amd64", "2.36-9"));
     CU_ASSERT_FALSE(apt_state_has(&state, "tb-slow", "2.0"));
     CU_ASSERT_STRING_EQUAL(apt_state_find(&state, "libc6")->summary, "GNU C\tLibrary");
+    CU_ASSERT_STRING_EQUAL(apt_state_find(&state, "libc6")->source, "glibc");
     CU_ASSERT_STRING_EQUAL(apt_state_find(&state, "libc6:i386")->want, "hold");
     CU_ASSERT_PTR_NULL(apt_state_find(&state, "nosuch"));
     apt_state_done(&state);

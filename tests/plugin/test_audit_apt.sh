@@ -7,6 +7,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/cases.sh"
 . "$here/audit_cases.sh"
 make_deb_root "$here/test_audit_apt.sh"
+release=debian:12 ecosystem=Debian:12
 rm -f "$root"/etc/dpkg/dpkg.cfg.d/* # a container's may exclude the documentation
 
 # entry SOURCE VERSION TEXT
@@ -23,11 +24,41 @@ install_version() { inside dpkg -i "/srv/main-security/$1_$2-1_all.deb" >/dev/nu
 installed_version() { inside dpkg-query -W -f '${Version}' "$1"; }
 
 cases_of_audit
+cases_of_selection
 
 build_fix plain 4 CVE-2026-1004
 install_version plain 4
 audit --cve CVE-2026-1004 plain Fixed
 check "the oldest entry that names a CVE has the fix" '.[0].Clusters[0].Nodes[0].Packages[0].FixedVersion == "3-1"'
+
+check "and is quoted" '.[0].Clusters[0].Nodes[0].Packages[0].Evidence | contains("* Fix CVE-2026-1004.")'
+
+truncate -s 30 "$root/usr/share/doc/plain/changelog.Debian.gz"
+audit --cve CVE-2026-1002 web Fixed
+check "a damaged changelog is named, and hides no other" '.[0].Clusters[0].Nodes[0].Caveats | test("doc/plain/")'
+
+inside apt-mark hold libssl >/dev/null
+caucus report audit local --cve CVE-2026-1002 --format json
+check "a changelog does not clear a node that holds back an unread update" '.[0].Clusters[0].Nodes[0].State == "Unknown"'
+inside apt-mark unhold libssl >/dev/null
+
+download_web() {
+    publish
+    inside sh -c 'apt-get -qq update && apt-get -qq --download-only install web' >/dev/null
+}
+changelog=$(entry web 3.1-1 'CVE-2026-1002.diff: upstreamed' && cat "$BOX/changelog-web") fix=yes build web 3.1
+download_web
+audit --cve CVE-2026-1002 web Fixed
+build_fix web 4 CVE-2026-1002
+download_web
+audit --cve CVE-2026-1002 web Unknown
+selects web --cve CVE-2026-1002
+
+changelog=$(entry web 5-1 "$(printf 'Revert these patches:\n    - for a flaw that has the number\n      CVE-2026-1002')" &&
+    cat "$BOX/changelog-web") fix=yes build web 5
+install_version web 5
+audit --cve CVE-2026-1002 web Unknown
+check "a nested item is quoted with its heading" '.[0].Clusters[0].Nodes[0].Packages[0].Evidence | test("Revert.*a flaw.*1002")'
 
 changelog=$(entry suite 2-1 CVE-2026-2000) package main client 2-1 'Source: suite'
 changelog=$(entry linux 6.1.2-1 CVE-2026-3000) package main linux-libc-dev 6.1.2-1 'Source: linux'
@@ -40,6 +71,28 @@ caucus report audit local --cve CVE-2026-2000 --format json
 check "a package lacks the fix that another of its source has" "$packages_are"' [["client", "Fixed"], ["server", "Missing"]]'
 caucus report audit local --cve CVE-2026-3000 --format json
 check "so does the newest kernel" "$packages_are"' [["linux-image-6.1.0-2-amd64", "Missing"], ["linux-libc-dev", "Fixed"]]'
+
+package main linux-image-amd64 6.1.1-1 'Source: linux-signed (6.1.1+1)'
+by_hand linux-image-amd64 6.1.1
+package main linux-image-6.1.0-3-amd64 6.1.2-1 'Source: linux-signed (6.1.2+1)'
+package main linux-image-amd64 6.1.2-1 'Source: linux-signed (6.1.2+1)' 'Depends: linux-image-6.1.0-3-amd64'
+publish
+selects 'linux-image-6.1.0-3-amd64 linux-image-amd64' --cve CVE-2026-3000 --skip-update-checks
+holds "and nothing is said to be left out" eval '! grep -e blocked -e "no repository offers" "$BOX/errors"'
+
+package main linux-image-6.12.9+bpo-amd64 6.12.9-1 'Source: linux-signed (6.12.9+1)'
+by_hand linux-image-6.12.9+bpo-amd64 6.12.9
+inside dpkg -r linux-image-amd64 >/dev/null
+caucus report audit local --cve CVE-2026-3000 --format json
+check "the headers do not clear a kernel of another series" '.[0].Clusters[0].Nodes[0].State == "Unknown"'
+
+sed -i 's/^Date: .*/Date: Mon, 05 Jan 2026 10:00:00 UTC/' "$root"/srv/main*/Release
+rm "$root"/var/lib/apt/lists/*Release
+caucus scan local --skip-update-checks
+holds "a scan shows the age of an old mirror" grep 'index is [0-9]* days old' "$BOX/errors"
+
+truncate -s '<300' "$root/srv/node/var/lib/caucus/runs/$january"/*
+holds "a damaged run does not count as read" eval 'caucus report audit local --package tls | wc -l; grep damaged "$said"'
 
 # A metapackage has no changelog, and its new kernel has another name. The versions are not those of the source.
 withdraw

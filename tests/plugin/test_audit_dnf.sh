@@ -6,7 +6,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/rpm_box.sh"
 . "$here/cases.sh"
 . "$here/audit_cases.sh"
-manager=dnf
+manager=dnf release=rhel:9.4 ecosystem='Red Hat:enterprise_linux:9::baseos'
 make_rpm_root "$here/test_audit_dnf.sh" rhel
 
 build_fix() { fix=important cve=$3 build "$1" "$2"; }
@@ -14,4 +14,11 @@ install_version() { inside rpm -U --oldpackage "/srv/updates/$1-$2-1.noarch.rpm"
 installed_version() { inside rpm -q --qf '%{VERSION}-%{RELEASE}' "$1"; }
 
 cases_of_audit
+cases_of_selection
+
+echo 'exclude=tls*' >>"$root/etc/dnf/dnf.conf"
+rm -r "$root"/srv/node/var/lib/caucus/runs # they know the fix too
+audit --cve CVE-2026-1003 tls Missing
+ask Scan Advisory=CVE-2026-1003
+check "a CVE is not taken for an advisory that has no packages" '.[-1] | .result == "failed" and (.text | test("--cve"))'
 [ "$failed" = 0 ]

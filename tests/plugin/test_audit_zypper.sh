@@ -6,7 +6,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/rpm_box.sh"
 . "$here/cases.sh"
 . "$here/audit_cases.sh"
-manager=zypper
+manager=zypper release=sles:15.7 ecosystem='SUSE:Linux Enterprise Server 15 SP7'
 make_rpm_root "$here/test_audit_zypper.sh" suse
 
 build_fix() { fix=important cve=$3 build "$1" "$2"; }
@@ -14,4 +14,5 @@ install_version() { inside rpm -U --oldpackage "/srv/updates/$1-$2-1.noarch.rpm"
 installed_version() { inside rpm -q --qf '%{VERSION}-%{RELEASE}' "$1"; }
 
 cases_of_audit
+cases_of_selection
 [ "$failed" = 0 ]

@@ -2,8 +2,6 @@
  * core/manual/PACKAGES.md. */
 #include "real-backend/node/apt/apt.h"
 
-#include "core/driver/advisories.h"
-#include "real-backend/node/apt/changelog.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/apt/undo.h"
 #include "real-backend/node/packages/restart.h"
@@ -11,6 +9,7 @@
 static const struct plugin_argument arguments[] = {
     {"Select", "all", "all, or security: only updates that the security archive offers", false},
     {"Query", "", PKG_QUERY, false},
+    {"Require", NULL, PKG_REQUIRE, false},
     {"Exclude", "", PKG_EXCLUDE, false},
     {"Conffiles", "keep", APT_CONFFILES, false},
     {"LockWait", PKG_LOCK_WAIT, APT_LOCK_WAIT, false},
@@ -31,7 +30,7 @@ static void (*const answers[PLUGIN_VERBS])(const struct plugin_request *request,
                                            const struct apt_options *options) = {
     [PLUGIN_SCAN] = apt_scan, [PLUGIN_STAGE] = apt_stage, [PLUGIN_INSTALL] = apt_install};
 
-static void list_installed(const struct plugin_request *request, const struct apt_options *options)
+static void list_installed(const struct apt_options *options)
 {
     CAU_AT_END(apt_state_done) struct apt_state state = {0};
     CAU_OWNED char *error = apt_state_read(&state);
@@ -39,7 +38,7 @@ static void list_installed(const struct plugin_request *request, const struct ap
         plugin_say_failed(1, "%s", error);
         return;
     }
-    STRV installed = {0}, unfinished = {0}, fixed = {0};
+    STRV installed = {0}, unfinished = {0};
     for (uint32_t i = 0; i < state.count; i++) {
         const struct apt_package *package = &state.list[i];
         if (apt_is_present(package)) {
@@ -47,10 +46,6 @@ static void list_installed(const struct plugin_request *request, const struct ap
                       package->name, package->version);
         }
     }
-    if (cau_cve_length(wire_text(request->packages.advisory)) > 0) {
-        apt_find_fixed_versions(&fixed, request->packages.advisory);
-    }
-    pkg_say_names(WIRE_NOTE_FIXED, "fixed", &fixed);
     CAU_OWNED char *reason = apt_pending_restart(options);
     pkg_report_installed(&installed, &unfinished, reason);
 }
@@ -67,8 +62,10 @@ void apt_answer(const struct plugin_request *request, const struct apt_release *
     } else if (good && request->verb == PLUGIN_PROBE) {
         apt_probe(request);
     } else if (good && pkg_is_root("apt")) {
-        if (request->packages.list_installed) {
-            list_installed(request, &options);
+        if (request->packages.list_facts) {
+            apt_report_facts(request, &options);
+        } else if (request->packages.list_installed) {
+            list_installed(&options);
         } else {
             (undo_is_requested(request) ? apt_undo_answer : answers[request->verb])(request,
                                                                                     &options);

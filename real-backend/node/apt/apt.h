@@ -14,6 +14,7 @@
 /* A package that dpkg knows. */
 struct apt_package {
     char *name, *version, *arch, *summary;
+    char *source, *source_version;
     char *full;         /* as dpkg tells it from that of another architecture: "libc6:amd64" */
     char *want;         /* "install", "hold", "deinstall", ... */
     char *status;       /* "installed", "half-configured", ... */
@@ -40,9 +41,9 @@ struct apt_changes {
 
 /* Output of dpkg-query with APT_QUERY_FORMAT; `native` is dpkg's architecture. */
 #define APT_QUERY_FORMAT                                                                           \
-    ("${binary:Package}\\t${Architecture}\\t${Version}\\t${db:Status-Want}\\t${db:Status-Status}"  \
-     "\\t"                                                                                         \
-     "${db:Status-Eflag}\\t${Installed-Size}\\t${binary:Summary}\\n")
+    ("${binary:Package}\\t${Architecture}\\t${Version}\\t${db:Status-Want}\\t"                     \
+     "${db:Status-Status}\\t${db:Status-Eflag}\\t${Installed-Size}\\t${source:Package}\\t"         \
+     "${source:Version}\\t${binary:Summary}\\n")
 void apt_parse_state(struct apt_state *ret, const char *output, const char *native);
 const struct apt_package *apt_state_find(const struct apt_state *state, const char *name);
 /* Is some version installed, at least in part? False for NULL. */
@@ -206,8 +207,14 @@ void apt_answer_restart(const struct plugin_request *request, const struct apt_o
     "keep, or new: for a configuration file that was changed here and in the package"
 #define APT_LOCK_WAIT "how long to wait while another program uses apt or dpkg"
 
+#define APT_INDEXES "/var/lib/apt/lists/*Release"
+
+/* Fetches the repositories' indexes. Returns NULL or a message. */
+char *apt_refresh(const struct apt_options *options);
+
 /* Reads the arguments, and calls one of the others. */
 void apt_answer(const struct plugin_request *request, const struct apt_release *release);
+void apt_report_facts(const struct plugin_request *request, const struct apt_options *options);
 void apt_scan(const struct plugin_request *request, const struct apt_options *options);
 void apt_stage(const struct plugin_request *request, const struct apt_options *options);
 void apt_install(const struct plugin_request *request, const struct apt_options *options);

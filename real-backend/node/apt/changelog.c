@@ -4,13 +4,14 @@
 
 #include "core/driver/advisories.h"
 #include "real-backend/protocol/deb_version.h"
+#include "real-backend/protocol/facts.h"
 
 #include <glob.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
-#define ARCHIVES  "/var/cache/apt/archives"
 #define READ_MS   120000
+#define QUOTE_MAX 1500
 #define SEPARATOR "\f\f" /* the line between two changelogs */
 
 /* A native package has only changelog.gz. In other packages that is upstream's, in another format.
@@ -19,66 +20,12 @@ static const char extract_script[] =
     "dpkg-deb --fsys-tarfile \"$1\" | tar -xO \"./usr/share/doc/$2/changelog.Debian.gz\" "
     "\"./usr/share/doc/$2/changelog.gz\" | gzip -dc";
 
-/* ---- the installed packages ---- */
-
-/* The words of a row. */
-enum { NAME, VERSION, SOURCE, SOURCE_VERSION, STATUS, COLUMNS };
-
-struct installed {
-    struct strv *rows;
-    uint32_t count;
-};
-
-static void clear_installed(struct installed *installed)
-{
-    for (uint32_t i = 0; i < installed->count; i++) {
-        strv_clear(&installed->rows[i]);
-    }
-    free(installed->rows);
-}
-
-static void add_installed(void *context, const char *line, size_t size)
-{
-    struct installed *installed = context;
-    STRV row = {0};
-    strv_split_n(&row, line, size, " ");
-    if (row.count == COLUMNS && !streq(row.list[STATUS], "config-files")) {
-        *ARRAY_APPEND(installed->rows, installed->count) = row;
-        row = (struct strv){0};
-    }
-}
-
-static void read_installed(struct installed *ret)
-{
-    static const char format[] =
-        "${Package} ${Version} ${source:Package} ${source:Version} ${db:Status-Status}\\n";
-    NODE_TOOL tool = {.argv = (const char *const[]){"dpkg-query", "-W", "-f", format, NULL},
-                      .limit_ms = READ_MS,
-                      .line = add_installed,
-                      .ctx = ret};
-    node_tool_run(&tool);
-}
-
-/* Returns the words of the newest package that has this value in a column, or NULL. */
-static char **find_installed(const struct installed *installed, int column, const char *value)
-{
-    char **found = NULL;
-    for (uint32_t i = 0; i < installed->count; i++) {
-        char **row = installed->rows[i].list;
-        if (streq(row[column], value) &&
-            (found == NULL ||
-             deb_version_compare(row[SOURCE_VERSION], found[SOURCE_VERSION]) > 0)) {
-            found = row;
-        }
-    }
-    return found;
-}
-
 /* ---- changelogs ---- */
 
 struct entry {
     char *version;
     struct strv cves;
+    char *quote; /* its items that name changelogs.cve, or NULL */
 };
 
 struct changelog {
@@ -91,6 +38,8 @@ struct changelog {
 struct changelogs {
     struct changelog *list;
     uint32_t count;
+    const char *cve;      /* the only number to look for, or NULL for all */
+    char *heading, *item; /* with `cve`: the text of the current "*" item, and of a nested one */
 };
 
 static void clear_changelogs(struct changelogs *changelogs)
@@ -100,11 +49,14 @@ static void clear_changelogs(struct changelogs *changelogs)
         for (uint32_t k = 0; k < changelog->count; k++) {
             free(changelog->entries[k].version);
             strv_clear(&changelog->entries[k].cves);
+            free(changelog->entries[k].quote);
         }
         free(changelog->entries);
         free(changelog->source);
     }
     free(changelogs->list);
+    free(changelogs->heading);
+    free(changelogs->item);
 }
 
 /* Starts an entry if the line is like "openssl (3.0.11-1) bookworm; urgency=medium". */
@@ -124,18 +76,55 @@ static void parse_heading(struct changelog *changelog, const char *line)
     changelog->in_entry = true;
 }
 
+static bool names_cve(const char *text, const char *cve)
+{
+    for (const char *at = text; (at = strstr(at, cve)) != NULL; at++) {
+        if (cau_cve_length(at) == strlen(cve)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Collects the lines of an item, and quotes it at its end if it names the CVE. A nested item is
+ * quoted with its heading, which may say "Revert these:". */
+static void parse_item(struct changelogs *changelogs, struct entry *entry, const char *line)
+{
+    const char *text = line + strspn(line, " \t");
+    const char *heading = wire_text(changelogs->heading), *item = wire_text(changelogs->item);
+    if (*text != '\0' && strchr("*-+[", *text) == NULL) {
+        char **open = *item != '\0' ? &changelogs->item : &changelogs->heading;
+        cau_replace(open, xasprintf("%.*s %s", QUOTE_MAX, wire_text(*open), text));
+        return;
+    }
+    if (names_cve(heading, changelogs->cve) || names_cve(item, changelogs->cve)) {
+        bool repeats = entry->quote != NULL && strstr(entry->quote, heading) != NULL;
+        cau_replace(&entry->quote, xasprintf("%.*s %s %s", QUOTE_MAX, wire_text(entry->quote),
+                                             repeats ? "" : heading, item));
+    }
+    bool is_nested = starts_with(text, "- ") || starts_with(text, "+ ");
+    cau_replace(&changelogs->item, is_nested ? xstrdup(text) : NULL);
+    if (!is_nested) {
+        cau_replace(&changelogs->heading, xstrdup(starts_with(text, "-- ") ? "" : text));
+    }
+}
+
 static void parse_line(void *context, const char *bytes, size_t size)
 {
     struct changelogs *changelogs = context;
     struct changelog *changelog = &changelogs->list[changelogs->count - 1];
     CAU_OWNED char *line = xstrndup(bytes, size);
+    bool is_indented = *line == ' ' || *line == '\t';
+    if (changelog->in_entry && changelogs->cve != NULL) {
+        parse_item(changelogs, &changelog->entries[changelog->count - 1], is_indented ? line : "");
+    }
     if (streq(line, SEPARATOR)) {
         *ARRAY_APPEND(changelogs->list, changelogs->count) = (struct changelog){0};
-    } else if (*line != ' ' && *line != '\t') {
+    } else if (!is_indented) {
         parse_heading(changelog, line);
     } else if (starts_with(line, " -- ")) {
         changelog->in_entry = false;
-    } else if (changelog->in_entry) {
+    } else if (changelog->in_entry && changelogs->cve == NULL) {
         for (const char *at = line; (at = strstr(at, "CVE-")) != NULL; at++) {
             if (cau_cve_length(at) > 0) {
                 strv_add_n(&changelog->entries[changelog->count - 1].cves, at, cau_cve_length(at));
@@ -151,6 +140,7 @@ static void read_changelogs(struct changelogs *changelogs, const char *const *ar
     NODE_TOOL tool = {.argv = argv, .limit_ms = READ_MS, .line = parse_line, .ctx = changelogs};
     *ARRAY_APPEND(changelogs->list, changelogs->count) = (struct changelog){0};
     node_tool_run(&tool);
+    parse_line(changelogs, "", 0); /* ends the last item */
 }
 
 static const struct changelog *find_changelog(const struct changelogs *changelogs,
@@ -166,38 +156,54 @@ static const struct changelog *find_changelog(const struct changelogs *changelog
 
 /* ---- updates ---- */
 
-/* Returns the path of a downloaded package, malloc'd, or NULL. */
-static char *find_download(const char *name, const char *version)
+char *apt_find_download(const char *name, const char *version)
 {
     const char *colon = strchr(version, ':');
-    CAU_OWNED char *pattern = colon == NULL ? xasprintf(ARCHIVES "/%s_%s_*.deb", name, version)
-                                            : xasprintf(ARCHIVES "/%s_%.*s%%3a%s_*.deb", name,
+    CAU_OWNED char *pattern = colon == NULL ? xasprintf(APT_ARCHIVES "/%s_%s_*.deb", name, version)
+                                            : xasprintf(APT_ARCHIVES "/%s_%.*s%%3a%s_*.deb", name,
                                                         (int)(colon - version), version, colon + 1);
     CAU_AT_END(globfree) glob_t files = {0};
     return glob(pattern, 0, NULL, &files) == 0 ? xstrdup(files.gl_pathv[0]) : NULL;
 }
 
 struct update {
-    char *name, *file;    /* the name has no architecture; the file may be NULL */
+    char *key, *name;     /* the name has no architecture */
+    char *file;           /* or NULL */
     const char *source;   /* or NULL */
     const char *baseline; /* the installed version of that source, or NULL */
 };
 
+/* Returns the package that has the newest installed version of a source, or NULL. */
+static const struct apt_package *find_source(const struct apt_state *state, const char *source)
+{
+    const struct apt_package *found = NULL;
+    for (uint32_t i = 0; i < state->count; i++) {
+        const struct apt_package *package = &state->list[i];
+        if (streq(package->source, source) && apt_is_present(package) &&
+            (found == NULL ||
+             deb_version_compare(package->source_version, found->source_version) > 0)) {
+            found = package;
+        }
+    }
+    return found;
+}
+
 /* A package that is new on the node, such as a kernel, is compared with the others of its source.
  */
 static void read_update(struct update *update, struct changelogs *changelogs,
-                        const struct installed *installed)
+                        const struct apt_state *state)
 {
-    char **row = find_installed(installed, NAME, update->name);
-    update->source = row != NULL ? row[SOURCE] : NULL;
+    const struct apt_package *package = apt_state_find(state, wire_text(update->key));
+    package = apt_is_present(package) ? package : NULL;
+    update->source = package != NULL ? package->source : NULL;
     if (update->file != NULL && find_changelog(changelogs, update->source) == NULL) {
         read_changelogs(changelogs, (const char *const[]){"sh", "-c", extract_script, "sh",
                                                           update->file, update->name, NULL});
         const char *source = changelogs->list[changelogs->count - 1].source;
         update->source = source != NULL ? source : update->source;
     }
-    row = row != NULL ? row : find_installed(installed, SOURCE, update->source);
-    update->baseline = row != NULL ? row[SOURCE_VERSION] : NULL;
+    package = package != NULL ? package : find_source(state, update->source);
+    update->baseline = package != NULL ? package->source_version : NULL;
 }
 
 static char *join_new_cves(const struct update *update, const struct changelogs *changelogs)
@@ -211,47 +217,49 @@ static char *join_new_cves(const struct update *update, const struct changelogs 
                          deb_version_compare(changelog->entries[i].version, update->baseline) > 0;
          i++) {
         strv_add_all(&cves, &changelog->entries[i].cves);
+        strv_split(&cves, wire_text(changelog->entries[i].quote), "\n");
     }
-    return cau_advisories_join(&cves);
+    return changelogs->cve != NULL ? strv_join(&cves, " ") : cau_advisories_join(&cves);
 }
 
-void apt_find_new_cves(struct strv *ret, const struct apt_options *options, const struct strv *ids)
+void apt_find_new_cves(struct strv *ret, const struct apt_options *options, const struct strv *ids, const char *only)
 {
-    CAU_AT_END(clear_installed) struct installed installed = {0};
-    CAU_AT_END(clear_changelogs) struct changelogs changelogs = {0};
+    CAU_AT_END(apt_state_done) struct apt_state state = {0};
+    CAU_AT_END(clear_changelogs) struct changelogs changelogs = {.cve = only};
     CAU_OWNED struct update *updates = xcalloc(ids->count + 1, sizeof *updates);
     bool any_file = false;
     /* The next release's changelogs lack the old one's fixes, so they would list those as new. */
     for (uint32_t i = 0; options->release == NULL && i < ids->count; i++) {
-        CAU_OWNED char *name = NULL, *version = NULL;
-        if (apt_id_scan(ids->list[i], &name, &version)) {
-            updates[i].name = xstrndup(name, strcspn(name, ":"));
-            updates[i].file = find_download(updates[i].name, version);
+        CAU_OWNED char *version = NULL;
+        if (apt_id_scan(ids->list[i], &updates[i].key, &version)) {
+            updates[i].name = xstrndup(updates[i].key, strcspn(updates[i].key, ":"));
+            updates[i].file = apt_find_download(updates[i].name, version);
             any_file |= updates[i].file != NULL;
         }
     }
     if (any_file) {
-        read_installed(&installed);
+        free(apt_state_read(&state));
     }
     for (uint32_t i = 0; i < ids->count; i++) {
-        read_update(&updates[i], &changelogs, &installed);
+        read_update(&updates[i], &changelogs, &state);
     }
     for (uint32_t i = 0; i < ids->count; i++) {
         CAU_OWNED char *cves = join_new_cves(&updates[i], &changelogs);
         strv_add(ret, wire_text(cves));
+        free(updates[i].key);
         free(updates[i].name);
         free(updates[i].file);
     }
 }
 
-/* ---- installed fixes ---- */
+/* ---- installed packages ---- */
 
 /* Returns the path of a package's changelog, malloc'd, or NULL. */
 static char *find_installed_changelog(const char *name)
 {
     static const char *const files[] = {"changelog.Debian.gz", "changelog.gz"};
     for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
-        char *path = xasprintf("/usr/share/doc/%s/%s", name, files[i]);
+        char *path = xasprintf("/usr/share/doc/%.*s/%s", (int)strcspn(name, ":"), name, files[i]);
         if (access(path, R_OK) == 0) {
             return path;
         }
@@ -260,92 +268,49 @@ static char *find_installed_changelog(const char *name)
     return NULL;
 }
 
-/* The oldest entry that names the CVE counts. Later ones often just drop its patch. */
-static const struct entry *find_fix(const struct changelog *changelog, const char *cve)
+/* Reads one changelog for each path. One gzip reads all files, and copies the separator because
+ * that is not compressed. It gives up at a file that is cut off, and is started again after that.
+ */
+static void read_files(struct changelogs *changelogs, const struct strv *paths)
 {
-    for (uint32_t i = changelog->count; i-- > 0;) {
-        if (strv_contains(&changelog->entries[i].cves, cve)) {
-            return &changelog->entries[i];
-        }
-    }
-    return NULL;
-}
-
-static void add_fixed_version(struct strv *ret, char **row, const struct changelog *changelog,
-                              const struct entry *fix)
-{
-    if (streq(row[VERSION], row[SOURCE_VERSION])) {
-        strv_addf(ret, "%s=%s", row[NAME], fix->version);
-    } else {
-        strv_addf(ret, "%s%s=%s", row[NAME], fix == changelog->entries ? "" : "<", row[VERSION]);
-    }
-}
-
-static bool is_newest_kernel(const struct installed *installed, char **row)
-{
-    bool is_newest = apt_is_kernel(row[NAME]);
-    for (uint32_t i = 0; is_newest && i < installed->count; i++) {
-        char **other = installed->rows[i].list;
-        is_newest =
-            !apt_is_kernel(other[NAME]) || deb_version_compare(other[VERSION], row[VERSION]) <= 0;
-    }
-    return is_newest;
-}
-
-/* Adds the packages of a fixed source that have stayed older, and so cannot name the CVE. Of the
- * kernels only the newest counts. A signed one has another source, but the version of `linux`. */
-static void add_older_packages(struct strv *ret, const struct installed *installed,
-                               const char *source, const char *fixed)
-{
-    for (uint32_t i = 0; i < installed->count; i++) {
-        char **row = installed->rows[i].list;
-        bool is_kernel = streq(source, "linux") && is_newest_kernel(installed, row);
-        bool is_older = deb_version_compare(row[is_kernel ? VERSION : SOURCE_VERSION], fixed) < 0;
-        if (is_older &&
-            (is_kernel || (streq(row[SOURCE], source) && !starts_with(source, "linux")))) {
-            /* If its versions are not those of the source, it just needs a later one. */
-            CAU_OWNED char *id = deb_version_compare(row[VERSION], fixed) < 0
-                                     ? xasprintf("%s=%s", row[NAME], fixed)
-                                     : xasprintf("%s=%s+", row[NAME], row[VERSION]);
-            strv_add_once(ret, id);
-        }
-    }
-}
-
-void apt_find_fixed_versions(struct strv *ret, const char *cve)
-{
-    CAU_AT_END(clear_installed) struct installed installed = {0};
-    CAU_AT_END(clear_changelogs) struct changelogs changelogs = {0};
-    STRV argv = {0}, sources = {0};
-    read_installed(&installed);
-    /* One gzip reads all files, and copies the separator because that is not compressed. */
     NODE_FD separator = node_memory_file("separator", MFD_CLOEXEC, "\n" SEPARATOR "\n");
-    CAU_OWNED uint32_t *positions = xcalloc(installed.count + 1, sizeof *positions);
-    strv_split(&argv, "gzip -dcf", " ");
-    for (uint32_t i = 0; i < installed.count; i++) {
-        char **row = installed.rows[i].list;
-        CAU_OWNED char *source = xasprintf("%s=%s", row[SOURCE], row[SOURCE_VERSION]);
-        CAU_OWNED char *path = find_installed_changelog(row[NAME]);
-        while (positions[i] < sources.count && !streq(sources.list[positions[i]], source)) {
-            positions[i]++;
-        }
-        if (positions[i] == sources.count && path == NULL) {
-            positions[i] = UINT32_MAX;
-        } else if (positions[i] == sources.count) {
-            strv_add(&sources, source);
-            strv_add(&argv, path);
+    while (changelogs->count < paths->count) {
+        STRV argv = {0};
+        strv_split(&argv, "gzip -dcf", " ");
+        for (uint32_t i = changelogs->count; i < paths->count; i++) {
+            strv_add(&argv, paths->list[i]);
             strv_addf(&argv, "/proc/%d/fd/%d", getpid(), separator);
         }
+        read_changelogs(changelogs, (const char *const *)argv.list);
+        if (changelogs->count <= paths->count) {
+            plugin_say_note(FACTS_CAVEAT, "%s is damaged", paths->list[changelogs->count - 1]);
+        }
     }
-    if (sources.count > 0 && separator >= 0) {
-        read_changelogs(&changelogs, (const char *const *)argv.list);
+}
+
+void apt_find_mentions(const struct apt_state *state, const char *cve, apt_on_mention *on_mention)
+{
+    CAU_AT_END(clear_changelogs) struct changelogs changelogs = {.cve = cve};
+    CAU_OWNED uint32_t *owners = xcalloc(state->count, sizeof *owners);
+    STRV paths = {0}, sources = {0};
+    for (uint32_t i = 0; i < state->count; i++) {
+        const struct apt_package *package = &state->list[i];
+        CAU_OWNED char *source = xasprintf("%s=%s", package->source, package->source_version);
+        CAU_OWNED char *path = find_installed_changelog(package->name);
+        if (path != NULL && apt_is_present(package) && !strv_contains(&sources, source)) {
+            owners[paths.count] = i;
+            strv_add(&sources, source);
+            strv_add(&paths, path);
+        }
     }
-    for (uint32_t i = 0; i < installed.count; i++) {
-        const struct entry *fix =
-            positions[i] < changelogs.count ? find_fix(&changelogs.list[positions[i]], cve) : NULL;
-        if (fix != NULL) {
-            add_fixed_version(ret, installed.rows[i].list, &changelogs.list[positions[i]], fix);
-            add_older_packages(ret, &installed, installed.rows[i].list[SOURCE], fix->version);
+    read_files(&changelogs, &paths);
+    for (uint32_t i = 0; i < paths.count; i++) {
+        const struct changelog *changelog = &changelogs.list[i];
+        for (uint32_t k = 0; k < changelog->count; k++) {
+            const struct entry *entry = &changelog->entries[k];
+            if (entry->quote != NULL) {
+                on_mention(&state->list[owners[i]], entry->version, entry->quote);
+            }
         }
     }
 }

@@ -18,7 +18,19 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
     size_t size;
     *ret = (struct apt_state){0};
     while (next_line(&output, &line, &size)) {
-        enum { NAME, ARCH, VERSION, WANT, STATUS, FLAGS, SIZE, SUMMARY, COLUMNS };
+        enum {
+            NAME,
+            ARCH,
+            VERSION,
+            WANT,
+            STATUS,
+            FLAGS,
+            SIZE,
+            SOURCE,
+            SOURCE_VERSION,
+            SUMMARY,
+            COLUMNS
+        };
         CAU_OWNED char *row = xstrndup(line, size);
         const char *columns[COLUMNS];
         char *rest = row;
@@ -37,6 +49,8 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
             .status = xstrdup(columns[STATUS]),
             .flags = xstrdup(columns[FLAGS]),
             .installed = strtoull(columns[SIZE], NULL, 10) << 10,
+            .source = xstrdup(columns[SOURCE]),
+            .source_version = xstrdup(columns[SOURCE_VERSION]),
             .summary = xstrdup(columns[SUMMARY]),
         };
     }
@@ -73,8 +87,10 @@ void apt_state_done(struct apt_state *state)
 {
     for (uint32_t i = 0; i < state->count; i++) {
         struct apt_package *package = &state->list[i];
-        char *texts[] = {package->name, package->full,   package->version, package->summary,
-                         package->want, package->status, package->flags,   package->arch};
+        char *texts[] = {package->name,          package->full, package->version,
+                         package->summary,       package->want, package->status,
+                         package->flags,         package->arch, package->source,
+                         package->source_version};
         for (size_t j = 0; j < ARRAY_SIZE(texts); j++) {
             free(texts[j]);
         }

@@ -17,10 +17,12 @@
 #include "real-backend/node/apt/undo.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/essential.h"
+#include "real-backend/node/packages/facts.h"
 #include "real-backend/node/packages/missing.h"
 #include "real-backend/node/packages/proxy.h"
 #include "real-backend/node/packages/restart.h"
 #include "real-backend/node/packages/room.h"
+#include "real-backend/protocol/deb_version.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -96,9 +98,19 @@ static const struct apt_change *find_change(const struct apt_changes *changes, c
     return NULL;
 }
 
+static bool is_older(const void *context, const char *name, const char *version, bool planned)
+{
+    const struct scan *scan = context;
+    const struct apt_package *package = apt_state_find(&scan->state, name);
+    const struct apt_change *change = planned ? find_change(&scan->changes, name) : NULL;
+    return apt_is_present(package) &&
+           deb_version_compare(change != NULL ? change->version : package->version, version) < 0;
+}
+
 static void choose(struct scan *scan)
 {
-    scan->narrowed = scan->options.common.security || scan->options.common.query.count > 0;
+    scan->narrowed = scan->options.common.security || scan->options.common.query.count > 0 ||
+                     scan->options.common.only_required;
     for (uint32_t i = 0; i < scan->upgrade.count; i++) {
         const struct apt_change *change = &scan->upgrade.list[i];
         const char *pin = pkg_pin(scan->request, change->name);
@@ -395,7 +407,7 @@ static void offer_changes(const struct scan *scan)
     for (uint32_t i = 0; i < scan->changes.count; i++) {
         strv_addf(&ids, "%s=%s", scan->changes.list[i].name, scan->changes.list[i].version);
     }
-    apt_find_new_cves(&cves, &scan->options, &ids);
+    apt_find_new_cves(&cves, &scan->options, &ids, NULL);
     CAU_OWNED char *no_space = apt_undo_predict_space(scan->request, &scan->state, &scan->changes);
     STRV predicted = pkg_predict_restarts(&scan->options.common, ids.count, apt_list_owners);
     for (uint32_t i = 0; i < scan->changes.count; i++) {
@@ -437,7 +449,7 @@ static void offer_repair(const struct apt_package *package)
     });
 }
 
-static char *refresh(const struct apt_options *options)
+char *apt_refresh(const struct apt_options *options)
 {
     STRV argv = {0};
     NODE_TOOL run = {0};
@@ -585,8 +597,9 @@ static char *check_approved(const struct scan *scan)
 /* All but the offer. NULL, or a sentence. */
 static char *look(struct scan *scan)
 {
-    char *why = refresh(&scan->options);
+    char *why = apt_refresh(&scan->options);
     why = why != NULL ? why : apt_state_read(&scan->state);
+    pkg_find_lacking(&scan->options.common, is_older, scan);
     /* A kernel that a full /boot kept from being unpacked has left its meta-package broken. */
     scan->options.fix_broken = apt_interrupted(&scan->state) && !room_fits_kernel();
     why = why != NULL ? why : simulate_upgrade(scan);
@@ -608,6 +621,8 @@ static char *look(struct scan *scan)
     const struct pkg_versions versions = {"apt", scan, apt_older, is_behind, is_offered_or_held};
     pkg_missing_track(&scan->drift, &versions, scan->request, &scan->options.common);
     report_missing_versions(scan);
+    pkg_report_lacking(&scan->options.common, is_older, scan);
+    facts_report_old_indexes(APT_INDEXES);
     why = why != NULL ? why : check_excluded(scan);
     why = why != NULL ? why : pkg_check_removals(&scan->changes.removed, &scan->options.common);
     if (why == NULL && scan->changes.count > 0) {
@@ -674,6 +689,7 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
     pkg_drift_clear(&scan.drift);
     apt_policy_clear(&scan.policy);
     strv_clear(&scan.frozen);
+    strv_clear(&scan.options.common.lacking);
     strv_clear(&scan.options.preferences);
     strv_clear(&scan.options.frozen);
 }

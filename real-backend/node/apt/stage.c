@@ -57,7 +57,7 @@ void apt_stage(const struct plugin_request *request, const struct apt_options *o
         for (uint32_t i = 0; i < request->update_count; i++) {
             strv_add(&asked, request->updates[i].id);
         }
-        apt_find_new_cves(&cves, options, &asked);
+        apt_find_new_cves(&cves, options, &asked, NULL);
         for (uint32_t i = 0; i < request->update_count; i++) {
             struct wire_update update = request->updates[i];
             update.advisories = *cves.list[i] != '\0' ? cves.list[i] : NULL;

@@ -277,7 +277,7 @@ static bool list_advisories(struct rpm_task *task, const char *only, bool cves,
     STRV more = {0};
     const char *line;
     size_t size;
-    strv_split(&more, only != NULL ? "--all" : "", " ");
+    strv_split(&more, only != NULL ? "--all --disableexcludes=all" : "", " ");
     strv_split(&more, cves ? "--with-cve" : "", " ");
     call(task, "-C -q updateinfo list", &more);
     for (const char *text = task->output.data; next_line(&text, &line, &size);) {
@@ -429,6 +429,7 @@ const struct rpm_manager dnf_manager = {
     .name = "dnf",
     .locked = LOCKED,
     .progress = "  [IRU]*ing *: *",
+    .indexes = DNF_CACHE "/*/repodata/repomd.xml",
     .refresh = refresh,
     .plan = plan,
     .newer = newer,

@@ -20,13 +20,16 @@ bool pkg_pattern_matches(const char *pattern, const char *id);
 #define PKG_LOCK_WAIT "5m"
 #define PKG_QUERY                                                                                  \
     "patterns NAME or NAME=VERSION, separated by commas: only these, and what they need"
+#define PKG_REQUIRE "NAME=VERSION, separated by commas: only these, if they are older than that"
 #define PKG_EXCLUDE "patterns NAME or NAME=VERSION, separated by commas: leave these out"
 
 struct pkg_options {
     struct strv query;    /* patterns; none = everything */
     struct strv exclude;  /* patterns */
     struct strv approved; /* see protocol/approval.h */
-    bool only_approved, allow_missing;
+    struct strv required; /* NAME=VERSION */
+    struct strv lacking;  /* the names of those that are older; see pkg_find_lacking */
+    bool only_approved, allow_missing, only_required;
     cau_msec lock_wait_ms;
     bool security, allow_remove, need_restart;
 };
@@ -39,8 +42,18 @@ bool pkg_is_root(const char *tool);
 
 void pkg_options_clear(struct pkg_options *options);
 
-/* Whether Query selects some version of a package, and whether Exclude rejects all of them.
- * Excluding "a" also excludes "a:i386". */
+/* Returns whether a package is installed, or with `planned` will be, only in an older version. */
+typedef bool pkg_is_older(const void *context, const char *name, const char *version, bool planned);
+
+/* Lets Require select the packages that are too old. A scan calls it before it selects any. */
+void pkg_find_lacking(struct pkg_options *options, pkg_is_older *is_older, const void *context);
+
+/* Reports the versions in Require that the node will lack even after the offered updates. */
+void pkg_report_lacking(const struct pkg_options *options, pkg_is_older *is_older,
+                        const void *context);
+
+/* Whether Query and Require select some version of a package, and whether Exclude rejects all of
+ * them. Excluding "a" also excludes "a:i386". */
 bool pkg_is_queried(const struct pkg_options *options, const char *name);
 bool pkg_is_excluded(const struct pkg_options *options, const char *name);
 

@@ -108,6 +108,7 @@ bool pkg_options_read(struct pkg_options *ret, const struct plugin_request *requ
     for (uint32_t i = 0; i < request->packages.approved_count; i++) {
         strv_add(&ret->approved, request->packages.approved[i]);
     }
+    ret->only_required = plugin_argument(request, "Require", NULL) != NULL;
     ret->lock_wait_ms = plugin_duration(plugin_argument(request, "LockWait", PKG_LOCK_WAIT));
     if (ret->lock_wait_ms < 0) {
         plugin_say_failed(EINVAL, "argument LockWait: must be a duration like 90s or 5m");
@@ -115,6 +116,7 @@ bool pkg_options_read(struct pkg_options *ret, const struct plugin_request *requ
     }
     return read_patterns(&ret->query, request, "Query") &&
            read_patterns(&ret->exclude, request, "Exclude") &&
+           read_patterns(&ret->required, request, "Require") &&
            pkg_one_of(request, "Select", "all", "security", "all", &ret->security) &&
            pkg_one_of(request, "AllowRemove", "false", "true", "false", &ret->allow_remove) &&
            pkg_one_of(request, "NeedRestart", "false", "true", "true", &ret->need_restart);
@@ -125,6 +127,35 @@ void pkg_options_clear(struct pkg_options *options)
     strv_clear(&options->query);
     strv_clear(&options->exclude);
     strv_clear(&options->approved);
+    strv_clear(&options->required);
+    strv_clear(&options->lacking);
+}
+
+/* Adds those of Require that are too old, by their names or with `planned` as NAME=VERSION. */
+static void find_lacking(struct strv *ret, const struct pkg_options *options,
+                         pkg_is_older *is_older, const void *context, bool planned)
+{
+    for (uint32_t i = 0; i < options->required.count; i++) {
+        CAU_OWNED char *name = xstrdup(options->required.list[i]);
+        char *version = name;
+        strsep(&version, "=");
+        if (version != NULL && is_older(context, name, version, planned)) {
+            strv_add(ret, planned ? options->required.list[i] : name);
+        }
+    }
+}
+
+void pkg_find_lacking(struct pkg_options *options, pkg_is_older *is_older, const void *context)
+{
+    find_lacking(&options->lacking, options, is_older, context, false);
+}
+
+void pkg_report_lacking(const struct pkg_options *options, pkg_is_older *is_older,
+                        const void *context)
+{
+    STRV ids = {0};
+    find_lacking(&ids, options, is_older, context, true);
+    pkg_say_names("blocked", "no offered update reaches these required versions", &ids);
 }
 
 static bool has_version_for(const struct strv *patterns, const char *name)
@@ -139,6 +170,9 @@ static bool has_version_for(const struct strv *patterns, const char *name)
 
 bool pkg_is_queried(const struct pkg_options *options, const char *name)
 {
+    if (options->only_required && !strv_contains(&options->lacking, name)) {
+        return false;
+    }
     return options->query.count == 0 || pkg_words_fit(&options->query, name) ||
            has_version_for(&options->query, name);
 }

@@ -201,6 +201,7 @@ struct rpm_manager {
     const char *name;
     int locked;           /* its exit code when somebody else has its lock */
     const char *progress; /* a pattern for the lines that say which package it is at */
+    const char *indexes;  /* a pattern for the repositories' repomd.xml */
     /* Fetches the repositories' indexes; sets `dead` and `alive`. */
     bool (*refresh)(struct rpm_task *task);
     /* A dry run of the batch; without one, of all updates. */
@@ -273,12 +274,13 @@ void rpm_report_release(const struct rpm_state *state, const struct rpm_plan *pl
 /* ---- the plug-in ---- */
 
 #define RPM_VERBS     5
-#define RPM_ARGUMENTS 15 /* the first is only for dnf, and the last only for zypper */
+#define RPM_ARGUMENTS 16 /* the first is only for dnf, and the last only for zypper */
 extern const char *const rpm_verbs[RPM_VERBS];
 extern const struct plugin_argument rpm_arguments[RPM_ARGUMENTS];
 
 void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *request);
 
+void rpm_report_facts(struct rpm_task *task);
 void rpm_scan(struct rpm_task *task);
 void rpm_stage(struct rpm_task *task);
 void rpm_install(struct rpm_task *task);

@@ -6,6 +6,7 @@
  * The second dry run adds what the chosen ones need. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "real-backend/node/packages/facts.h"
 #include "real-backend/node/packages/missing.h"
 #include "real-backend/node/packages/proxy.h"
 #include "real-backend/node/packages/restart.h"
@@ -197,6 +198,14 @@ static bool is_behind(const void *context, const char *name, const char *version
     const struct inventory *inventory = context;
     const struct rpm_list *installed = &inventory->task->state.installed;
     return has_version(installed, name, NULL) && !has_version(installed, name, version);
+}
+
+/* Here `updates` are those that the scan offers. */
+static bool lacks_version(const void *context, const char *name, const char *version, bool planned)
+{
+    const struct inventory *inventory = context;
+    return is_behind(context, name, version) &&
+           !(planned && has_version(inventory->updates, name, version));
 }
 
 static bool is_offered_or_held(const void *context, const char *name, const char *version)
@@ -434,7 +443,8 @@ static bool narrow(struct rpm_task *task, struct rpm_plan *plan, struct pkg_drif
     STRV differing = {0}, replaced = {0};
     rpm_plan_losses(&replaced, plan);
     add_pin_breakers(task, plan, &differing);
-    if (differing.count == 0 && !goes_by_advisories(task) && task->options.query.count == 0) {
+    if (differing.count == 0 && !goes_by_advisories(task) && task->options.query.count == 0 &&
+        !task->options.only_required) {
         return true;
     }
     if ((differing.count > 0 && !task->manager->versions(task, &differing, &available)) ||
@@ -540,8 +550,12 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
 {
     STRV losses = {0}, held = {0}, examined = {0};
     CAU_AT_END(pkg_drift_clear) struct pkg_drift drift = {0};
-    if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
-        !plan_all(task, ret, &examined) || !say_held(task, ret, &examined, &held) ||
+    if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state))) {
+        return false;
+    }
+    const struct inventory offered = {task, &ret->changes, &held};
+    pkg_find_lacking(&task->options, lacks_version, &offered);
+    if (!plan_all(task, ret, &examined) || !say_held(task, ret, &examined, &held) ||
         !check_approved(task, ret, &held) || !rpm_report_essentials(task) ||
         !report_withdrawn(task)) {
         return false;
@@ -555,6 +569,8 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
         return false;
     }
     report_unmatched(task, ret);
+    pkg_report_lacking(&task->options, lacks_version, &offered);
+    facts_report_old_indexes(task->manager->indexes);
     find_drift(task, ret, &held, &drift);
     pkg_drift_report(&drift);
     const struct inventory inventory = {task, &updates, &held};

@@ -23,6 +23,7 @@ const struct plugin_argument rpm_arguments[] = {
      "one or more of critical, important, moderate, low: only security advisories of that severity",
      false},
     {"Query", "", PKG_QUERY, false},
+    {"Require", NULL, PKG_REQUIRE, false},
     {"Exclude", "", PKG_EXCLUDE, false},
     {"DeadSource", "auto",
      "skip, fail, or auto (as the node is configured): if one repository cannot be read", false},
@@ -134,6 +135,20 @@ bool rpm_selects(const struct rpm_task *task, const char *id, bool security, con
            (task->severities.count == 0 || has_severity(&task->severities, severity));
 }
 
+/* No advisory has a CVE number as its id, so that would select nothing. */
+static bool read_advisories(struct rpm_task *task)
+{
+    pkg_argument_list(&task->advisories, task->request, "Advisory");
+    for (uint32_t i = 0; i < task->advisories.count; i++) {
+        if (strncasecmp(task->advisories.list[i], "CVE-", 4) == 0) {
+            plugin_say_failed(EINVAL, "argument Advisory: is for advisory ids; use `--cve %.40s`",
+                              task->advisories.list[i]);
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool read_severities(struct rpm_task *task)
 {
     STRV known = {0};
@@ -176,21 +191,6 @@ static void answer_restart(struct rpm_task *task)
     pkg_answer_restart(task->request, reason);
 }
 
-/* Without usable indexes, the versions stay unknown. */
-static void report_fixed_versions(struct rpm_task *task, const char *advisory)
-{
-    RPM_LIST fixes = {0};
-    STRV ids = {0};
-    task->manager->advisories(task, advisory, &fixes);
-    for (uint32_t i = 0; i < fixes.count; i++) {
-        const struct rpm_package *here = rpm_newest(&task->state.installed, &fixes.list[i]);
-        if (here != NULL) {
-            strv_addf(&ids, "%s=%s", here->key, fixes.list[i].version);
-        }
-    }
-    pkg_say_names(WIRE_NOTE_FIXED, "fixed", &ids);
-}
-
 static void list_installed(struct rpm_task *task)
 {
     if (!rpm_check(task, rpm_state_read(&task->state))) {
@@ -203,9 +203,6 @@ static void list_installed(struct rpm_task *task)
         strv_add(rpm_has(&task->state.unfinished, id) ? &unfinished : &installed, id);
     }
     rpm_recall_sources(task);
-    if (task->request->packages.advisory != NULL) {
-        report_fixed_versions(task, task->request->packages.advisory);
-    }
     CAU_OWNED char *reason = task->options.need_restart ? task->manager->restart(task) : NULL;
     pkg_report_installed(&installed, &unfinished, reason);
 }
@@ -238,12 +235,13 @@ void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *
     struct rpm_task task = {
         .manager = manager, .request = request, .state.manager = manager->name, .error = 1};
     cau_text_init(&task.output);
-    pkg_argument_list(&task.advisories, request, "Advisory");
-    if (pkg_options_read(&task.options, request) && read_severities(&task) &&
-        read_dead_source(&task) &&
+    if (pkg_options_read(&task.options, request) && read_advisories(&task) &&
+        read_severities(&task) && read_dead_source(&task) &&
         pkg_one_of(request, "AgreeToLicenses", "false", "true", "false", &task.agree_to_licenses) &&
         (request->verb == PLUGIN_PROBE || pkg_is_root(manager->name))) {
-        if (request->packages.list_installed) {
+        if (request->packages.list_facts) {
+            rpm_report_facts(&task);
+        } else if (request->packages.list_installed) {
             list_installed(&task);
         } else if (undo_is_requested(request) && request->verb != PLUGIN_PROBE) {
             struct undo undo = rpm_undo(&task);

@@ -598,6 +598,7 @@ const struct rpm_manager zypper_manager = {
     .name = "zypper",
     .locked = LOCKED,
     .progress = "(*/*) Installing: *",
+    .indexes = "/var/cache/zypp/raw/*/repodata/repomd.xml",
     .refresh = refresh,
     .plan = plan,
     .newer = newer,

@@ -28,7 +28,7 @@ static bool narrows_scan(const struct wire_pair *argument)
             return *wire_text(argument->value) != '\0' && !streq(argument->value, "*");
         }
     }
-    return false;
+    return streq(argument->name, "Require"); /* even an empty one */
 }
 
 bool patched_is_partial_run(const struct run *run)

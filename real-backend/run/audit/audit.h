@@ -4,56 +4,69 @@
  * cluster may know what a version on another one lacks. The facts of a cluster are JSON:
  *
  *     {ClusterName, StoredRuns, HistorySince, Incomplete,
- *      Nodes: [{Node, Plugin, Error, RestartReason, OldKernel,
- *               Installed: [NAME=VERSION], Unfinished: [NAME=VERSION], Fixed: see WIRE_NOTE_FIXED,
+ *      Nodes: [{Node, Plugin, Release, Error, Caveats, RestartReason, OldKernel,
+ *               Packages: [ROW], Evidence: [ROW],
  *               Changes: [{PackageName, PreviousVersion, Version, ..., Restarted, Rollback}]}]}
  *
- * core/manual/AUDIT.md describes the answer, and the members of a change. */
+ * protocol/facts.h describes the rows, and core/manual/AUDIT.md the answer and a change. */
 #ifndef RUN_AUDIT_H
 #define RUN_AUDIT_H
 
 #include "core/driver/report/json_tree.h"
+#include "real-backend/run/audit/fix.h"
 #include "real-backend/run/fleet/fleet.h"
+#include "real-backend/run/history/history.h"
 
-/* Either `package` or `advisory` is set. */
+/* All zero is empty. */
 struct audit_query {
-    const char *package, *version; /* the version may be NULL */
-    const char *advisory;          /* or a CVE number */
+    struct fix_question question; /* it borrows from `text` */
+    char *text;
+    struct fix_list evidence;
+    uint32_t record_count; /* of the OSV files, as far as they match the question */
+    char *record_id;       /* of the first that names a package, or NULL */
+    struct strv names;     /* patterns for the packages whose changes are wanted */
+    bool selects;          /* a scan or a run asks, so the indexes are fetched first */
+    bool refreshed;        /* for an earlier question */
+    const char *plugin;    /* the run's package manager, or NULL for that of each node */
+    const struct wire_pair *arguments; /* the user's, for that plug-in; borrowed */
+    uint32_t argument_count;
 };
-
-/* From the best to the worst. A node has the worst state of its packages. */
-enum audit_state {
-    AUDIT_NOT_INSTALLED,
-    AUDIT_FIXED,
-    AUDIT_UNKNOWN,
-    AUDIT_RESTART_PENDING,
-    AUDIT_MISSING,
-    AUDIT_STATES
-};
-extern const char *const audit_state_names[AUDIT_STATES];
+#define AUDIT_QUERY CAU_AT_END(audit_query_clear) struct audit_query
 
 int audit_command(char **argv);
 
-/* ---- names.c: `plugin` is the package manager of the node that has the package ---- */
+/* ---- query.c ---- */
+
+/* Prepares the question about `package`, or else about `id` and the OSV `files`. Either may be
+ * NULL. Returns NULL, or a malloc'd message about a file. */
+char *audit_query_init(struct audit_query *ret, const char *package, const char *id,
+                       const struct strv *files);
+void audit_query_clear(struct audit_query *query);
+
+/* Splits a row of a node's Packages. */
+struct fix_package audit_parse_package(const cJSON *node, const char *row);
+void audit_package_clear(struct fix_package *package);
+#define AUDIT_PACKAGE CAU_AT_END(audit_package_clear) struct fix_package
+
+bool audit_uses_rpm(const char *plugin);
 
 /* Returns a package's name without its architecture, malloc'd. */
-char *audit_base_name(const char *plugin, const char *name);
+char *audit_base_name(const char *plugin, const char *key);
 
-/* Is `wanted` the package's name, with or without its architecture? */
-bool audit_is_named(const char *plugin, const char *name, const char *wanted);
-
-int audit_compare_versions(const char *plugin, const char *a, const char *b);
+/* Returns whether a run's change names the advisory or the CVE. `id` may be NULL. */
+bool audit_names_id(const cJSON *change, const char *id);
 
 /* ---- collect.c ---- */
 
-/* Prints the facts of request->cluster. Returns an exit code. */
-int audit_collect(const struct run_request *request, const struct audit_query *query);
+/* Returns the facts of a cluster that has been reached. The caller deletes them. */
+cJSON *audit_collect(struct history_source *source, const struct audit_query *query);
 
 /* ---- judge.c ---- */
 
-/* Returns the answer for the facts in each row's `status`, from which it removes the packages that
- * are not concerned. The caller deletes the answer. */
-cJSON *audit_judge(const struct audit_query *query, struct fleet_row *rows, size_t count);
+/* Returns the answer for the facts in each row's `status`, whose evidence it adds to the query.
+ * With `selects`, a package may also have the RequiredVersion of fix_package. The caller deletes
+ * it. */
+cJSON *audit_judge(struct audit_query *query, const struct fleet_row *rows, size_t count);
 
 /* ---- print.c ---- */
 

@@ -1,9 +1,10 @@
 /* Collects the facts of one cluster: what its nodes have now, and what the stored runs changed. */
 #include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/audit/audit.h"
-#include "real-backend/run/history/history.h"
+#include "real-backend/run/audit/osv.h"
+
+#define SEARCHED_MAX 400u /* with more names, all results are fetched */
 
 /* ---- the nodes ---- */
 
@@ -16,14 +17,24 @@ static struct run_told *ask_nodes(struct history_source *source, const struct au
         scans[i] = (struct wire_request){
             .verb = WIRE_SCAN,
             .node = snapshot->nodes[i].name,
-            .plugin = wire_usual_plugin(&source->answer.look.node),
-            .packages = {.list_installed = true, .advisory = query->advisory}};
+            .plugin = query->plugin != NULL ? query->plugin
+                                            : wire_usual_plugin(&source->answer.look.node),
+            .arguments = query->arguments,
+            .argument_count = query->argument_count,
+            .packages = {.list_installed = true,
+                         .list_facts = true,
+                         .list_waiting = query->selects || (query->question.package != NULL &&
+                                                            query->question.version == NULL),
+                         .refresh = query->selects && !query->refreshed,
+                         .advisory = query->question.id}};
     }
     struct run_told *first =
         run_nodes_ask(&source->cluster, snapshot, NULL, NULL, scans, FLEET_LIST_MS);
     bool is_mixed = false;
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        if (first[i].packages != NULL && !streq(first[i].packages, scans[i].plugin)) {
+        if (first[i].packages != NULL && query->plugin != NULL) {
+            cau_replace(&first[i].packages, xstrdup(query->plugin));
+        } else if (first[i].packages != NULL && !streq(first[i].packages, scans[i].plugin)) {
             scans[i].plugin = first[i].packages;
             is_mixed = true;
         }
@@ -37,15 +48,27 @@ static struct run_told *ask_nodes(struct history_source *source, const struct au
     return second;
 }
 
-static const cJSON *set_ids(cJSON *node, const char *key, const struct run_told *reply,
-                            const char *note)
+static void add_notes(cJSON *facts, const struct run_told *reply)
 {
-    STRV ids = fleet_list_ids(reply, note);
-    cJSON *list = json_set(node, key, cJSON_CreateArray());
-    for (uint32_t i = 0; i < ids.count; i++) {
-        json_append(list, cJSON_CreateString(ids.list[i]));
+    STRV rows = fleet_list_ids(reply, FACTS_PACKAGES), caveats = {0};
+    cJSON *packages = json_set(facts, "Packages", cJSON_CreateArray());
+    cJSON *evidence = json_set(facts, "Evidence", cJSON_CreateArray());
+    for (uint32_t i = 0; i < rows.count; i++) {
+        json_append(packages, cJSON_CreateString(rows.list[i]));
     }
-    return list;
+    for (uint32_t i = 0; i < reply->notes.count; i++) {
+        const struct wire_pair *note = &reply->notes.list[i];
+        if (streq(note->name, FACTS_EVIDENCE)) {
+            json_append(evidence, cJSON_CreateString(note->value));
+        } else if (streq(note->name, FACTS_CAVEAT)) {
+            strv_add(&caveats, note->value);
+        } else if (streq(note->name, FACTS_RELEASE)) {
+            CAU_OWNED char *release = osv_release_of_node(note->value);
+            json_set_string(facts, "Release", release);
+        }
+    }
+    CAU_OWNED char *text = strv_join(&caveats, "; ");
+    json_set_string(facts, "Caveats", *text != '\0' ? text : NULL);
 }
 
 static const char *find_restart_reason(const struct snapshot_node *node,
@@ -66,42 +89,64 @@ static cJSON *describe_node(const struct snapshot_node *node, const struct run_t
     cJSON *facts = xcheck(cJSON_CreateObject());
     json_set_string(facts, "Node", node->name);
     json_set_string(facts, "Plugin", reply->packages);
-    const cJSON *installed = set_ids(facts, "Installed", reply, WIRE_NOTE_INSTALLED);
-    set_ids(facts, "Unfinished", reply, WIRE_NOTE_UNFINISHED);
-    set_ids(facts, "Fixed", reply, WIRE_NOTE_FIXED);
+    add_notes(facts, reply);
     json_set_string(facts, "RestartReason", find_restart_reason(node, reply));
     json_set(facts, "OldKernel", cJSON_CreateBool(reply->old_kernel != NULL));
-    json_set_string(facts, "Error",
-                    node->facts.kind != CAU_KIND_MEMBER
-                        ? "Caucus does not update remote and guest nodes"
-                    : !node->facts.member           ? "it is not in the cluster's membership"
-                    : reply->failure != NULL        ? reply->failure
-                    : json_first(installed) == NULL ? "it did not list its packages"
-                                                    : NULL);
+    json_set_string(
+        facts, "Error",
+        node->facts.kind != CAU_KIND_MEMBER ? "Caucus does not update remote and guest nodes"
+        : !node->facts.member               ? "it is not in the cluster's membership"
+        : reply->failure != NULL            ? reply->failure
+        : json_first(json_get(facts, "Packages")) == NULL ? "it did not list its packages"
+                                                          : NULL);
     json_set(facts, "Changes", cJSON_CreateArray());
     return facts;
 }
 
 /* ---- the stored runs ---- */
 
-static bool has_id(const cJSON *list, const char *id)
+/* What to look for in the results of runs. */
+struct search {
+    const struct audit_query *query;
+    struct strv keys; /* of the installed packages that the question may concern */
+};
+
+static void add_searched_keys(struct search *search, const cJSON *node)
 {
-    JSON_FOR_EACH (item, list) {
-        if (cJSON_IsString(item) && strcasecmp(item->valuestring, id) == 0) {
-            return true;
+    STRV patterns = {0};
+    strv_add_all(&patterns, &search->query->names);
+    JSON_FOR_EACH (row, json_get(node, "Evidence")) {
+        STRV fields = {0};
+        strv_split(&fields, row->valuestring, FACTS_SEPARATOR);
+        strv_add_once(&patterns, fields.count > FACT_NAME ? fields.list[FACT_NAME] : "");
+    }
+    JSON_FOR_EACH (row, patterns.count > 0 ? json_get(node, "Packages") : NULL) {
+        AUDIT_PACKAGE package = audit_parse_package(node, row->valuestring);
+        for (uint32_t i = 0; i < patterns.count; i++) {
+            if (fix_is_named(&package, patterns.list[i])) {
+                strv_add_once(&search->keys, package.facts[FACT_KEY]);
+                break;
+            }
         }
     }
-    return false;
+}
+
+/* Returns the text for WIRE_HISTORY, malloc'd. */
+static char *join_search_words(const struct search *search)
+{
+    const struct fix_question *question = &search->query->question;
+    const char *asked = wire_text(question->package != NULL ? question->package : question->id);
+    CAU_OWNED char *keys = strv_join(&search->keys, " ");
+    return search->keys.count > SEARCHED_MAX ? xstrdup("*") : xasprintf("%s %s", asked, keys);
 }
 
 /* `install` is a member of InstallResults. */
-static bool is_asked_for(const struct audit_query *query, const char *plugin, const cJSON *install)
+static bool is_asked_for(const struct search *search, const char *plugin, const cJSON *install)
 {
-    if (query->package != NULL) {
-        return audit_is_named(plugin, json_get_string(install, "PackageName", ""), query->package);
-    }
-    return has_id(json_get_array(install, "Advisories"), query->advisory) ||
-           has_id(json_get_array(install, "Cves"), query->advisory);
+    const char *key = json_get_string(install, "PackageName", "");
+    CAU_OWNED char *name = audit_base_name(plugin, key);
+    return strv_contains(&search->keys, key) || streq(name, search->query->question.package) ||
+           audit_names_id(install, search->query->question.id);
 }
 
 /* Returns the name of the result's plug-in, malloc'd. A report may have "apt (2)". */
@@ -125,6 +170,7 @@ static cJSON *describe_change(const struct history_run *run, const cJSON *instal
     json_set_string(change, "Timestamp", json_get_string(install, "UpdateTimestamp", NULL));
     json_set_string(change, "RunId", run->id);
     json_set_string(change, "StartedBy", run->started_by);
+    json_set_string(change, "Reason", run->reason);
     return change;
 }
 
@@ -148,11 +194,11 @@ static bool is_undone_by(const cJSON *change, const cJSON *install)
     if (restored == NULL || !has_succeeded(change, "Result")) {
         return streq(replaced, version);
     }
-    return audit_compare_versions(plugin, restored, version) < 0;
+    return fix_compare(audit_uses_rpm(plugin), restored, version) < 0;
 }
 
-static void add_install(cJSON *changes, const struct audit_query *query,
-                        const struct history_run *run, const cJSON *install)
+static void add_install(cJSON *changes, const struct search *search, const struct history_run *run,
+                        const cJSON *install)
 {
     CAU_OWNED char *plugin = plugin_of(install);
     /* A run without a result does not say whether it is a rollback. */
@@ -168,18 +214,18 @@ static void add_install(cJSON *changes, const struct audit_query *query,
             return;
         }
     }
-    if (is_asked_for(query, plugin, install)) {
+    if (is_asked_for(search, plugin, install)) {
         json_append(changes, describe_change(run, install));
     }
 }
 
-static void add_run(cJSON *node, const struct audit_query *query, const struct history_run *run)
+static void add_run(cJSON *node, const struct search *search, const struct history_run *run)
 {
     const struct cau_node_result *result =
         cau_report_node(&run->result, json_get_string(node, "Node", ""));
     cJSON *changes = (cJSON *)json_get(node, "Changes");
     JSON_FOR_EACH (install, json_get_array(result->json, "InstallResults")) {
-        add_install(changes, query, run, install);
+        add_install(changes, search, run, install);
     }
     if (has_succeeded(json_get(result->json, "NodeRebootResult"), "RebootSummaryResult") &&
         !result->restart_pending) {
@@ -199,6 +245,21 @@ static bool has_changes(const cJSON *nodes)
     return false;
 }
 
+static bool has_whole_copy(const struct history_run *run)
+{
+    for (uint32_t i = 0; i < run->copies.count; i++) {
+        uint32_t k = 0;
+        while (k < run->damaged.count &&
+               !streq(run->damaged.list[k].name, run->copies.list[i].name)) {
+            k++;
+        }
+        if (k == run->damaged.count) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add_history(cJSON *facts, struct history_source *source,
                         const struct audit_query *query)
 {
@@ -206,57 +267,57 @@ static void add_history(cJSON *facts, struct history_source *source,
     const char *since = NULL;
     uint32_t readable = 0;
     CAU_AT_END(history_done) struct history history = {0};
-    source->search = query->package != NULL ? query->package : query->advisory;
+    struct search search = {.query = query};
+    JSON_FOR_EACH (node, nodes) {
+        add_searched_keys(&search, node);
+    }
+    CAU_OWNED char *words = join_search_words(&search);
+    source->search = words;
     source->incomplete |= history_gather(source, NULL, &history) != 0;
     for (const struct history_run *run = history.runs; run < history.runs + history.count; run++) {
-        if (run->report == NULL) {
-            cau_say("report", "run %.8s is skipped: no node has a readable copy", run->id);
+        if (run->report == NULL || !has_whole_copy(run)) {
+            cau_say(source->command, "run %.8s: no node has an undamaged copy", run->id);
             source->incomplete = true;
+        }
+        if (run->report == NULL) {
             continue;
         }
         readable++;
         since = since != NULL ? since : run->start;
         /* The results of a rollback name no advisory, so the search has not found them. */
         CAU_AT_END(history_done) struct history details = {0};
-        if (query->advisory != NULL && (run->result.rollback || *run->duration == '\0') &&
+        if (query->question.id != NULL && (run->result.rollback || *run->duration == '\0') &&
             has_changes(nodes)) {
             history_gather(source, run->id, &details);
         }
         JSON_FOR_EACH (node, nodes) {
-            add_run((cJSON *)node, query, details.count > 0 ? details.runs : run);
+            add_run((cJSON *)node, &search, details.count > 0 ? details.runs : run);
         }
     }
     json_set(facts, "StoredRuns", cJSON_CreateNumber(readable));
     json_set_string(facts, "HistorySince", since);
+    source->search = NULL;
+    strv_clear(&search.keys);
 }
 
-int audit_collect(const struct run_request *request, const struct audit_query *query)
+cJSON *audit_collect(struct history_source *source, const struct audit_query *query)
 {
-    struct history_source source = {.command = "report"};
-    int code = run_reach(request, &source.cluster, &source.answer);
-    if (code != 0) {
-        return code;
-    }
-    const struct snapshot *snapshot = &source.answer.snapshot;
-    struct run_told *replies = ask_nodes(&source, query);
-    JSON_OWNED *facts = xcheck(cJSON_CreateObject());
-    json_set_string(facts, "ClusterName", capture_name(&source.answer));
+    const struct snapshot *snapshot = &source->answer.snapshot;
+    struct run_told *replies = ask_nodes(source, query);
+    cJSON *facts = xcheck(cJSON_CreateObject());
+    json_set_string(facts, "ClusterName", capture_name(&source->answer));
     cJSON *nodes = json_set(facts, "Nodes", cJSON_CreateArray());
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const cJSON *node = json_append(nodes, describe_node(&snapshot->nodes[i], &replies[i]));
-        source.incomplete |= snapshot->nodes[i].facts.kind == CAU_KIND_MEMBER &&
-                             json_get_string(node, "Error", NULL) != NULL;
+        source->incomplete |= snapshot->nodes[i].facts.kind == CAU_KIND_MEMBER &&
+                              json_get_string(node, "Error", NULL) != NULL;
         if (replies[i].packages == NULL) {
-            run_pairs_add(&source.silent, snapshot->nodes[i].name, "");
+            run_pairs_add(&source->silent, snapshot->nodes[i].name, "");
         }
     }
-    add_history(facts, &source, query);
-    json_set(facts, "Incomplete", cJSON_CreateBool(source.incomplete));
-    CAU_OWNED char *text = json_print(facts);
-    puts(text);
+    add_history(facts, source, query);
+    json_set(facts, "Incomplete", cJSON_CreateBool(source->incomplete));
     run_nodes_done(replies, snapshot);
-    run_pairs_done(&source.silent);
-    real_answer_done(&source.answer);
-    real_cluster_done(&source.cluster);
-    return 0;
+    run_pairs_done(&source->silent);
+    return facts;
 }

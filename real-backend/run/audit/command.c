@@ -2,17 +2,15 @@
 #include "core/cli/command.h"
 #include "core/cli/wrap.h"
 #include "core/driver/advisories.h"
+#include "core/driver/exit.h"
 #include "core/driver/password.h"
 #include "real-backend/run/audit/audit.h"
 
-#include <ctype.h>
-
-#define NAME_MAX_BYTES 256
-#define NAME_BYTES     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._+-:~^"
-
 struct request {
     struct run_request reach;
-    const char *package, *advisory, *cve, *format;
+    const char *package, *id, *format;
+    const char *names; /* of a child: audit_query.names, separated by blanks */
+    struct strv files;
 };
 
 static int add_cluster(void *into, const char *word)
@@ -29,32 +27,42 @@ static int read_list(void *into, const struct cau_flag *flag, const char *path)
 }
 
 /* Stores the value of --package, --advisory or --cve. Unlike other flags, these refuse a second
- * value, because an answer about the last one could be mistaken for an answer about both. */
+ * question, because an answer about the last one could be mistaken for an answer about both. */
 static int store_question(void *into, const struct cau_flag *flag, const char *text)
 {
-    const char **value = (void *)((char *)into + flag->offset);
-    if (*text == '\0') {
-        return cau_usage_error("report", "%s: the value is empty", flag->name);
+    struct request *request = into;
+    bool is_package = streq(flag->name, "--package"), is_cve = streq(flag->name, "--cve");
+    const char **value = is_package ? &request->package : &request->id;
+    CAU_OWNED char *why = is_package ? cau_check_package(text)
+                          : is_cve   ? cau_check_cve(text)
+                                     : cau_check_advisory(text);
+    if (why != NULL) {
+        return cau_usage_error("report", "%s: %s", flag->name, why);
+    }
+    if (!is_package && !is_cve && cau_advisory_is_path(text)) {
+        strv_add_once(&request->files, text);
+        return 0;
     }
     if (*value != NULL && !streq(*value, text)) {
         return cau_usage_error(
-            "report", "%s: given more than once; run one audit for %.80s and another for %.80s",
+            "report", "%s: is a second question; run one audit for %.80s and another for %.80s",
             flag->name, *value, text);
     }
     *value = text;
     return 0;
 }
 
-#define AT(member)       CAU_FLAG_AT(request, member)
-#define QUESTION(member) CAU_FLAG_CALL, AT(member), .take = store_question
+#define AT(member) CAU_FLAG_AT(request, member)
+#define QUESTION   CAU_FLAG_CALL, .take = store_question
 
 static const struct cau_flag flags[] = {
-    {.what = "The question (one of these)"},
+    {.what = "The question"},
+    {"--cve", "ID", "a CVE number, such as CVE-2026-1234", QUESTION},
+    {"--advisory", "ID|FILE|DIR...",
+     "an advisory's id, or records in the OSV format; with an id or --cve, only its records count",
+     QUESTION},
     {"--package", "NAME[=VERSION]",
-     "a package, in at least this version [the newest that a node or a stored run has]",
-     QUESTION(package)},
-    {"--advisory", "ID", "an advisory of dnf, or a patch of zypper", QUESTION(advisory)},
-    {"--cve", "ID", "a CVE number, such as CVE-2026-1234", QUESTION(cve)},
+     "a binary or source package, in at least this version [the newest that is known]", QUESTION},
     {.what = "Output"},
     {"--format", "text|json|csv", "what to print [text]", CAU_FLAG_WORD, AT(format)},
     {.what = "The clusters"},
@@ -68,41 +76,8 @@ static const struct cau_flag flags[] = {
      AT(reach.options.credential)},
     CAU_PASSWORD_FLAG_ROW,
     {FLEET_CHILD_FLAG, NULL, NULL, CAU_FLAG_TRUTH, AT(reach.for_table)},
+    {"--names", "NAMES", NULL, CAU_FLAG_TEXT, AT(names)},
 };
-
-static bool is_name(const char *text)
-{
-    size_t size = strlen(text);
-    return size > 0 && size <= NAME_MAX_BYTES && strspn(text, NAME_BYTES) == size;
-}
-
-/* The query borrows from `text`, which is a copy of the flag's value. Returns an exit code. */
-static int parse_query(struct audit_query *ret, const struct request *request, char *text)
-{
-    if (request->package != NULL) {
-        ret->package = strsep(&text, "=");
-        ret->version = text;
-        return is_name(ret->package) && (text == NULL || is_name(text))
-                   ? 0
-                   : cau_usage_error(
-                         "report",
-                         "--package: expected NAME or NAME=VERSION without a pattern, got %.80s",
-                         request->package);
-    }
-    ret->advisory = text;
-    for (size_t i = 0; strncasecmp(text, "CVE-", 4) == 0 && i < 3; i++) {
-        text[i] = (char)toupper((unsigned char)text[i]);
-    }
-    if (request->cve != NULL && cau_cve_length(text) != strlen(text)) {
-        return cau_usage_error(
-            "report", "--cve: expected a number such as CVE-2026-1234, got %.80s", request->cve);
-    }
-    return is_name(text)
-               ? 0
-               : cau_usage_error("report",
-                                 "--advisory: expected one id without a pattern, got %.80s",
-                                 request->advisory);
-}
 
 /* An answer with a gap is worth more than none, so only a lack of any answer is an error. */
 static int choose_exit_code(const struct fleet_row *rows, size_t count)
@@ -130,7 +105,7 @@ static void print_answer(const char *format, const struct audit_query *query, co
     }
 }
 
-static int audit_clusters(const struct request *request, const struct audit_query *query)
+static int audit_clusters(const struct request *request, struct audit_query *query)
 {
     const struct strv *clusters = &request->reach.clusters;
     int code = fleet_check_addresses(&request->reach);
@@ -139,8 +114,12 @@ static int audit_clusters(const struct request *request, const struct audit_quer
     }
     STRV command = {0};
     strv_split(&command, "report audit", " ");
-    strv_addf(&command, query->package != NULL ? "--package=%s" : "--advisory=%s",
-              query->package != NULL ? query->package : query->advisory);
+    if (request->package != NULL || request->id != NULL) {
+        strv_addf(&command, request->package != NULL ? "--package=%s" : "--advisory=%s",
+                  request->package != NULL ? request->package : request->id);
+    }
+    CAU_OWNED char *names = strv_join(&query->names, " ");
+    strv_addf(&command, "--names= %s", names); /* a value must not be empty */
     CAU_OWNED struct fleet_row *rows = xcalloc(clusters->count, sizeof *rows);
     for (uint32_t i = 0; i < clusters->count; i++) {
         rows[i].address = clusters->list[i];
@@ -155,6 +134,22 @@ static int audit_clusters(const struct request *request, const struct audit_quer
     return code;
 }
 
+static int print_facts(const struct request *request, struct audit_query *query)
+{
+    struct history_source source = {.command = "report"};
+    int code = run_reach(&request->reach, &source.cluster, &source.answer);
+    if (code != 0) {
+        return code;
+    }
+    strv_split(&query->names, wire_text(request->names), " ");
+    JSON_OWNED *facts = audit_collect(&source, query);
+    CAU_OWNED char *text = json_print(facts);
+    puts(text);
+    real_answer_done(&source.answer);
+    real_cluster_done(&source.cluster);
+    return 0;
+}
+
 static int run_audit(void *arguments)
 {
     struct request *request = arguments;
@@ -162,20 +157,18 @@ static int run_audit(void *arguments)
         return cau_usage_error(
             "report", "CLUSTER or --list FILE is missing; see `caucus report audit --help`");
     }
-    if ((request->package != NULL) + (request->advisory != NULL) + (request->cve != NULL) != 1) {
-        return cau_usage_error(
-            "report",
-            "expected one of --package, --advisory and --cve; see `caucus report audit --help`");
+    bool asks_for_fix = request->id != NULL || request->files.count > 0;
+    if (!request->reach.for_table && asks_for_fix == (request->package != NULL)) {
+        return cau_usage_error("report", "expected either --package, or --cve or --advisory; see "
+                                         "`caucus report audit --help`");
     }
-    CAU_OWNED char *text = xasprintf("%s%s%s", wire_text(request->package),
-                                     wire_text(request->advisory), wire_text(request->cve));
-    struct audit_query query = {0};
-    int code = parse_query(&query, request, text);
-    if (code != 0) {
-        return code;
+    AUDIT_QUERY query = {0};
+    char *why = audit_query_init(&query, request->package, request->id, &request->files);
+    if (why != NULL) {
+        return cau_say_why("report", why, CAU_EXIT_INPUT);
     }
     request->reach.cluster = request->reach.clusters.list[0];
-    return request->reach.for_table ? audit_collect(&request->reach, &query)
+    return request->reach.for_table ? print_facts(request, &query)
                                     : audit_clusters(request, &query);
 }
 
@@ -184,18 +177,19 @@ int audit_command(char **argv)
     static const struct run_command report = {.name = "report"};
     static const struct cau_command command = {
         .name = "report audit",
-        .usage = "report audit CLUSTER... --package NAME|--advisory ID|--cve ID",
+        .usage = "report audit CLUSTER... --cve ID|--advisory FILE|--package NAME",
         .about =
             "Shows when each node got an update, by which run, and whether it was rolled back. "
             "Names the nodes that still lack it or its restart, going by their package databases.",
         CAU_FLAGS(flags),
         .word = add_cluster,
         .exit_codes = "0 every node answered, whatever it lacks; 2 a cluster or a node did not "
-                      "answer, or a run cannot be read; 64 usage error; 65 a bad list or cluster "
-                      "file; 69 no cluster can be reached.",
+                      "answer, or a run cannot be read; 64 usage error; 65 a bad list, cluster "
+                      "file or OSV record; 69 no cluster can be reached.",
         .run = run_audit};
     struct request request = {.reach.command = &report};
     int code = cau_command_run(&command, &request, argv + 2);
     strv_clear(&request.reach.clusters);
+    strv_clear(&request.files);
     return code;
 }

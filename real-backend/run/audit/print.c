@@ -2,6 +2,9 @@
 #include "core/util/csv.h"
 #include "core/util/plain.h"
 #include "real-backend/run/audit/audit.h"
+#include "real-backend/run/audit/osv.h"
+
+#define EVIDENCE_SHOWN 300 /* bytes in the text */
 
 static const char *text_of(const cJSON *object, const char *key)
 {
@@ -19,22 +22,22 @@ static const char *version_of(const cJSON *change, const char *key)
 static const struct {
     const char *fix, *version; /* for an advisory, and for a package */
     const char *label;         /* of the closing list, or NULL */
-} phrases[AUDIT_STATES] = {
-    [AUDIT_NOT_INSTALLED] = {"not installed", "not installed", NULL},
-    [AUDIT_FIXED] = {"has the fix", "has the version", NULL},
-    [AUDIT_UNKNOWN] = {"not known", "not known", "Not known"},
-    [AUDIT_RESTART_PENDING] = {"has the fix, but NEEDS A RESTART",
-                               "has the version, but NEEDS A RESTART", "Needs a restart"},
-    [AUDIT_MISSING] = {"LACKS THE FIX", "LACKS THE VERSION", "Still lacking"},
+} phrases[FIX_STATES] = {
+    [FIX_NOT_INSTALLED] = {"not installed", "not installed", NULL},
+    [FIX_FIXED] = {"has the fix", "has the version", NULL},
+    [FIX_UNKNOWN] = {"not known", "not known", "Not known"},
+    [FIX_RESTART_PENDING] = {"has the fix, but NEEDS A RESTART",
+                             "has the version, but NEEDS A RESTART", "Needs a restart"},
+    [FIX_MISSING] = {"LACKS THE FIX", "LACKS THE VERSION", "Still lacking"},
 };
 
 static const char *describe_state(const struct audit_query *query, const cJSON *object)
 {
     size_t state = 0;
-    while (state + 1 < AUDIT_STATES && !streq(audit_state_names[state], text_of(object, "State"))) {
+    while (state + 1 < FIX_STATES && !streq(fix_state_names[state], text_of(object, "State"))) {
         state++;
     }
-    return query->package != NULL ? phrases[state].version : phrases[state].fix;
+    return query->question.package != NULL ? phrases[state].version : phrases[state].fix;
 }
 
 static void append_time(struct cau_text *line, const char *timestamp)
@@ -66,6 +69,9 @@ static void print_change(const cJSON *change, const char *prefix)
     }
     cau_text_printf(&line, ", run %.8s, started by %s", text_of(change, "RunId"),
                     json_get_string(change, "StartedBy", "(not known)"));
+    if (*text_of(change, "Reason") != '\0') {
+        cau_text_printf(&line, ", reason: %s", text_of(change, "Reason"));
+    }
     print_line(&line, NULL);
 }
 
@@ -80,16 +86,37 @@ static void print_package(const struct audit_query *query, const cJSON *package)
     } else {
         cau_text_printf(&line, ": %s", describe_state(query, package));
     }
-    if (*fixed != '\0' && query->version == NULL && !streq(fixed, installed)) {
+    if (*fixed != '\0' && query->question.version == NULL && !streq(fixed, installed)) {
         cau_text_printf(&line, "; %s %s",
-                        query->package != NULL ? "the newest is" : "the fix is in", fixed);
+                        query->question.package != NULL ? "the newest is" : "the fix is in", fixed);
     }
     print_line(&line, package);
+    const char *evidence = text_of(package, "Evidence");
+    if (*evidence != '\0') {
+        int size = (int)strnlen(evidence, EVIDENCE_SHOWN);
+        size += (int)strcspn(evidence + size, " ");
+        cau_text_clear(&line);
+        cau_text_printf(&line, "      according to %.*s%s", size, evidence,
+                        evidence[size] != '\0' ? "..." : "");
+        print_line(&line, NULL);
+    }
+    bool is_by_run = false;
     JSON_FOR_EACH (change, json_get(package, "Changes")) {
+        const cJSON *rollback = json_get(change, "Rollback");
         print_change(change, "");
-        if (json_get(change, "Rollback") != NULL) {
-            print_change(json_get(change, "Rollback"), "rolled back ");
+        if (rollback != NULL) {
+            print_change(rollback, "rolled back ");
         }
+        is_by_run = streq(text_of(rollback != NULL ? rollback : change, "Version"), installed);
+    }
+    if (!is_by_run && *text_of(package, "InstalledAt") != '\0' &&
+        !streq(text_of(package, "State"), fix_state_names[FIX_MISSING])) {
+        cau_text_clear(&line);
+        cau_text_say(&line, "      ");
+        append_time(&line, text_of(package, "InstalledAt"));
+        cau_text_printf(&line, "  %s -> %s, as the package manager recorded",
+                        json_get_string(package, "ReplacedVersion", "?"), installed);
+        print_line(&line, NULL);
     }
 }
 
@@ -118,21 +145,26 @@ static void print_cluster(const struct audit_query *query, const cJSON *cluster)
         JSON_FOR_EACH (package, json_get(node, "Packages")) {
             print_package(query, package);
         }
+        if (*text_of(node, "Caveats") != '\0') {
+            cau_text_clear(&line);
+            cau_text_printf(&line, "    note: %s", text_of(node, "Caveats"));
+            print_line(&line, NULL);
+        }
     }
 }
 
 /* Prints the nodes that are in a state, if there are any. Returns whether there are. */
-static bool print_nodes_in(const cJSON *clusters, enum audit_state state)
+static bool print_nodes_in(const cJSON *clusters, enum fix_state state)
 {
     CAU_TEXT(list);
     JSON_FOR_EACH (cluster, clusters) {
         CAU_TEXT(nodes);
         JSON_FOR_EACH (node, json_get(cluster, "Nodes")) {
-            if (streq(text_of(node, "State"), audit_state_names[state])) {
+            if (streq(text_of(node, "State"), fix_state_names[state])) {
                 cau_text_item(&nodes, ", ", "%s", text_of(node, "Node"));
             }
         }
-        if (state == AUDIT_UNKNOWN && json_get_string(cluster, "ClusterName", NULL) == NULL) {
+        if (state == FIX_UNKNOWN && json_get_string(cluster, "ClusterName", NULL) == NULL) {
             cau_text_say(&nodes, "all nodes");
         }
         if (nodes.size > 0) {
@@ -147,27 +179,68 @@ static bool print_nodes_in(const cJSON *clusters, enum audit_state state)
     return list.size > 0;
 }
 
+static void print_heading(const struct audit_query *query)
+{
+    const struct fix_question *question = &query->question;
+    CAU_TEXT(line);
+    if (question->package != NULL && question->version != NULL) {
+        cau_text_printf(&line, "%s, version %s or newer", question->package, question->version);
+    } else if (question->package != NULL) {
+        cau_text_printf(
+            &line, "%s, in the newest version that a node, its repositories or a stored run has",
+            question->package);
+    } else if (question->id != NULL || (query->record_count == 1 && query->record_id != NULL)) {
+        cau_text_say(&line, question->id != NULL ? question->id : query->record_id);
+    } else {
+        cau_text_printf(&line, "%u advisories", query->record_count);
+    }
+    printf("Audit of %s\n", cau_plain_line(line.data));
+}
+
+/* Returns the release of the first node for which no record has shown what is affected, and which
+ * is in this state; or NULL. */
+static const char *find_release_without_record(const struct audit_query *query,
+                                               const cJSON *clusters, enum fix_state state)
+{
+    JSON_FOR_EACH (cluster, query->question.id != NULL ? clusters : NULL) {
+        JSON_FOR_EACH (node, json_get(cluster, "Nodes")) {
+            const char *release = json_get_string(node, "Release", NULL);
+            if (release != NULL && streq(text_of(node, "State"), fix_state_names[state]) &&
+                !fix_has_record(&query->evidence, release)) {
+                return release;
+            }
+        }
+    }
+    return NULL;
+}
+
 void audit_print_text(const struct audit_query *query, const cJSON *answer)
 {
     const cJSON *clusters = json_get(answer, "Clusters");
-    if (query->package == NULL) {
-        printf("Audit of %s\n", query->advisory);
-    } else if (query->version != NULL) {
-        printf("Audit of %s, version %s or newer\n", query->package, query->version);
-    } else {
-        printf("Audit of %s, in the newest version that a node or a stored run has\n",
-               query->package);
-    }
+    print_heading(query);
     JSON_FOR_EACH (cluster, clusters) {
         print_cluster(query, cluster);
     }
     putchar('\n');
-    bool is_open = print_nodes_in(clusters, AUDIT_MISSING);
-    is_open |= print_nodes_in(clusters, AUDIT_RESTART_PENDING);
-    is_open |= print_nodes_in(clusters, AUDIT_UNKNOWN);
-    if (!is_open) {
-        puts(print_nodes_in(clusters, AUDIT_FIXED) ? "No node lacks it, or needs a restart for it."
-                                                   : "No node has this package.");
+    const char *release = find_release_without_record(query, clusters, FIX_UNKNOWN);
+    if (release != NULL) {
+        CAU_OWNED char *advice = osv_describe_download(release, query->question.id);
+        printf("For a better answer, %s.\n", advice);
+    }
+    bool is_open = print_nodes_in(clusters, FIX_MISSING);
+    is_open |= print_nodes_in(clusters, FIX_RESTART_PENDING);
+    is_open |= print_nodes_in(clusters, FIX_UNKNOWN);
+    if (is_open) {
+        return;
+    }
+    if (!print_nodes_in(clusters, FIX_FIXED)) {
+        puts(query->question.package != NULL ? "No node has this package."
+                                             : "No node has a package that is named as affected.");
+    } else if (find_release_without_record(query, clusters, FIX_FIXED) != NULL) {
+        puts("No node lacks it in the packages above, or needs a restart for it. Without the "
+             "advisory's file, it is not known whether other packages are affected.");
+    } else {
+        puts("No node lacks it, or needs a restart for it.");
     }
 }
 
@@ -201,6 +274,11 @@ static const struct {
     {"rollback_time", ROLLBACK, "Timestamp"},
     {"rollback_run_id", ROLLBACK, "RunId"},
     {"rollback_started_by", ROLLBACK, "StartedBy"},
+    {"message", PACKAGE, NULL}, /* those of all levels */
+    {"evidence", PACKAGE, "Evidence"},
+    {"installed_at", PACKAGE, "InstalledAt"},
+    {"reason", CHANGE, "Reason"},
+    {"caveats", NODE, "Caveats"},
 };
 
 /* The objects of the levels below a row's own are NULL. */
@@ -209,23 +287,22 @@ static void print_row(const cJSON *const objects[LEVELS])
     for (size_t i = 0; i < ARRAY_SIZE(columns); i++) {
         const cJSON *object = objects[columns[i].level];
         const char *key = columns[i].key;
-        bool is_version = columns[i].level >= CHANGE && ends_with(key, "Version");
         CAU_TEXT(cell);
-        cau_text_say(&cell, is_version ? version_of(object, key) : text_of(object, key));
-        JSON_FOR_EACH (id, json_get_array(object, key)) {
-            cau_text_item(&cell, " ", "%s", wire_text(cJSON_GetStringValue(id)));
+        for (size_t level = CLUSTER; key == NULL && level <= PACKAGE; level++) {
+            if (*text_of(objects[level], "Message") != '\0') {
+                cau_text_item(&cell, "; ", "%s", text_of(objects[level], "Message"));
+            }
+        }
+        if (key != NULL) {
+            bool is_version = columns[i].level >= CHANGE && ends_with(key, "Version");
+            cau_text_say(&cell, is_version ? version_of(object, key) : text_of(object, key));
+            JSON_FOR_EACH (id, json_get_array(object, key)) {
+                cau_text_item(&cell, " ", "%s", wire_text(cJSON_GetStringValue(id)));
+            }
         }
         cau_csv_print(stdout, cell.data);
-        putchar(',');
+        putchar(i + 1 < ARRAY_SIZE(columns) ? ',' : '\n');
     }
-    CAU_TEXT(messages);
-    for (size_t level = CLUSTER; level <= PACKAGE; level++) {
-        if (*text_of(objects[level], "Message") != '\0') {
-            cau_text_item(&messages, "; ", "%s", text_of(objects[level], "Message"));
-        }
-    }
-    cau_csv_print(stdout, messages.data);
-    putchar('\n');
 }
 
 static void print_node_rows(const cJSON *cluster, const cJSON *node)
@@ -247,9 +324,8 @@ static void print_node_rows(const cJSON *cluster, const cJSON *node)
 void audit_print_csv(const cJSON *answer)
 {
     for (size_t i = 0; i < ARRAY_SIZE(columns); i++) {
-        printf("%s,", columns[i].title);
+        printf("%s%c", columns[i].title, i + 1 < ARRAY_SIZE(columns) ? ',' : '\n');
     }
-    puts("message");
     JSON_FOR_EACH (cluster, json_get(answer, "Clusters")) {
         JSON_FOR_EACH (node, json_get(cluster, "Nodes")) {
             print_node_rows(cluster, node);

@@ -33,7 +33,7 @@ struct history_source {
     struct real_cluster cluster;
     struct real_answer answer;
     struct run_pairs silent; /* node -> "": it did not answer, and is not asked again */
-    const char *search;      /* the list of runs includes the updates that contain this; or NULL */
+    const char *search;      /* the list of runs includes the updates with one of these words */
     bool incomplete;         /* some node has failed some request */
 };
 

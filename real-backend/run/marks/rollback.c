@@ -359,6 +359,7 @@ static bool would_narrow(const char *name, const char *value)
         {"Select", "all"},
         {"Advisory", ""},
         {"Severity", ""},
+        {"Require", ""},
     };
     for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
         if (strcasecmp(name, rows[i][0]) == 0) {
@@ -370,9 +371,9 @@ static bool would_narrow(const char *name, const char *value)
 
 static bool is_unused(const char *name)
 {
-    static const char *const names[] = {"Select",       "Advisory",        "Severity",
-                                        "Repositories", "AllowRemove",     "Conffiles",
-                                        "DeadSource",   "AgreeToLicenses", "RemoveOldKernels"};
+    static const char *const names[] = {
+        "Select",    "Advisory",   "Severity",        "Repositories",     "AllowRemove",
+        "Conffiles", "DeadSource", "AgreeToLicenses", "RemoveOldKernels", "Require"};
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         if (strcasecmp(name, names[i]) == 0) {
             return true;

@@ -8,6 +8,7 @@
 #include "core/driver/exit.h"
 #include "core/driver/password.h"
 #include "core/util/utf8.h"
+#include "real-backend/run/audit/selection.h"
 #include "real-backend/run/check/offline.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/fleet/fleet.h"
@@ -128,6 +129,12 @@ static const struct {
     {"--force", NULL, "do not ask for confirmation", RUN_REMOVE},
     {"--nodes", "NAME,...", "scan these nodes only", RUN_SCAN},
     {"--exclude", "NAME,...", "do not scan these nodes", RUN_SCAN},
+    {"--security", NULL, "only security updates", RUN_SCAN},
+    {"--cve", "ID,...", "only the fixes of these CVE numbers", RUN_SCAN},
+    {"--advisory", "ID|FILE|DIR,...", "only the fixes of these advisories or OSV records",
+     RUN_SCAN},
+    {"--package", "NAME[=VERSION],...", "only these binary or source packages", RUN_SCAN},
+    {"--exclude-package", "NAME[=VERSION],...", "not these binary or source packages", RUN_SCAN},
     {"--cau-plugin-name", "NAME,...", "the plug-ins to use [the nodes' package manager]", RUN_SCAN},
     {"--cau-plugin-arguments", "TABLE...", "their arguments, once for each plug-in", RUN_SCAN},
     {"--cau-plugin-arguments", "TABLE", "test: the arguments of the plug-in", RUN_PLUGIN},
@@ -447,6 +454,16 @@ static int check_flags(const struct run_request *request)
     if (given->policy.rollback && (given->policy.retry_suspects || request->approved != NULL)) {
         return wrong(request, request->approved != NULL ? "--approved" : "--retry-suspects",
                      "cannot be combined with a rollback");
+    }
+    for (size_t i = 0; given->policy.rollback && i < request->setting_count; i++) {
+        CAU_AT_END(cau_options_done) struct cau_options typed;
+        CAU_OWNED char *why = NULL;
+        cau_options_init(&typed);
+        cau_option_set_text(&typed, request->settings[i].option, request->settings[i].text, &why);
+        if (selection_find_flag(&typed) != NULL) {
+            return wrong(request, selection_find_flag(&typed),
+                         "a rollback selects packages only by the arguments Query and Exclude");
+        }
     }
     if (given->partial && !given->policy.rollback) {
         return wrong(request, "--partial", "applies only to a rollback");

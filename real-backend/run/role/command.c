@@ -2,6 +2,7 @@
 #include "core/cli/calendar.h"
 #include "core/cli/help.h"
 #include "core/cli/options_notes.h"
+#include "core/driver/advisories.h"
 #include "core/driver/exit.h"
 #include "core/driver/password.h"
 #include "real-backend/capture/scenario.h"
@@ -193,6 +194,14 @@ static int check_options(const struct task *task)
                 : policy->retry_suspects ? "retry_suspects"
                                          : "keep_suspects");
         return CAU_EXIT_USAGE;
+    }
+    for (uint32_t i = 0; i < task->request->options.advisory_count; i++) {
+        const char *value = task->request->options.advisories[i];
+        if (cau_advisory_is_path(value) && *value != '/') {
+            run_say(task->request,
+                    "advisory: %s: the role needs an absolute path, which every node has", value);
+            return CAU_EXIT_USAGE;
+        }
     }
     char *why = NULL;
     struct scenario *scenario = run_scenario(&task->answer, NULL, &task->request->options, &why);

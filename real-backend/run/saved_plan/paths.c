@@ -2,6 +2,7 @@
 #include "real-backend/run/saved_plan/paths.h"
 
 #include "core/cli/hooks.h"
+#include "core/driver/advisories.h"
 #include "core/util/strv.h"
 #include "core/util/utf8.h"
 #include "real-backend/coordinator/real.h"
@@ -104,6 +105,10 @@ char *plan_make_paths_absolute(char **cluster, struct cau_options *options)
     rewrite_path(&rewrite, cluster, real_cluster_is_file(*cluster) ? *cluster : NULL);
     rewrite_path(&rewrite, &options->pre_script, options->pre_script);
     rewrite_path(&rewrite, &options->post_script, options->post_script);
+    for (uint32_t i = 0; i < options->advisory_count; i++) {
+        char **value = &options->advisories[i];
+        rewrite_path(&rewrite, value, cau_advisory_is_path(*value) ? *value : NULL);
+    }
     rewrite_hooks(&rewrite, options->gates, options->gate_count);
     rewrite_hooks(&rewrite, options->receivers, options->receiver_count);
     return rewrite.why;

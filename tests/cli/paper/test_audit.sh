@@ -36,7 +36,8 @@ ends 0 report audit root@n1 --cve CVE-2026-1001
 expect_match "$tmp/out" 'lacking: n2, n3$'
 ends 0 report audit root@n1 --package tls --format csv
 expect_match "$tmp/out" "^root@n1,paper,20[^,]*,n2,Missing,tls,Missing,1,2,1,2,Succeeded,20[^,]*,$run,[^,]*,,CVE-2026-1001,1,20"
-want "each node must have a row of the same length" [ "$(awk -F, '{ print NF }' "$tmp/out" | xargs)" = '22 22 22 22' ]
+want "each node must have a row of the same length" [ \
+    "$(sed 's/"[^"]*"//g' "$tmp/out" | awk -F, '{ print NF }' | xargs)" = '26 26 26 26' ]
 ends 0 report audit root@n1 --package tls=1 --format json
 states '["Fixed Fixed Fixed"]'
 ends 0 report audit root@n1 --package tl --format json
@@ -75,7 +76,7 @@ expect_match "$tmp/out" 'known: all nodes$'
 ends 64 report audit root@n1
 ends 64 report audit --package tls
 ends 64 report audit root@n1 --cve 2026-1001
-ends 64 report audit root@n1 --package 'tls*'
+ends 64 report audit root@n1 --package 'tls>=2'
 ends 64 report audit root@n1 --package tls --cve CVE-2026-1001
 ends 64 report audit root@n1 --cve ''
 for flag in --package --advisory --cve; do

@@ -93,6 +93,11 @@ static const char *const ours[] = {
     "keep_suspects",
     "allow_failing_services",
     "partial",
+    "security",
+    "cve",
+    "advisory",
+    "package",
+    "exclude_package",
 };
 
 /* MaxFailedNodes -> max_failed_nodes */

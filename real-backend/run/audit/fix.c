@@ -1,0 +1,568 @@
+/* See fix.h. */
+#include "real-backend/run/audit/fix.h"
+
+#include "real-backend/node/rpm/rpm.h"
+#include "real-backend/protocol/deb_version.h"
+
+#include <fnmatch.h>
+#include <stdio.h>
+
+#define MERGE_AFTER 65536u
+
+const char *const fix_state_names[FIX_STATES] = {
+    [FIX_NOT_INSTALLED] = "NotInstalled",     [FIX_FIXED] = "Fixed",     [FIX_UNKNOWN] = "Unknown",
+    [FIX_RESTART_PENDING] = "RestartPending", [FIX_MISSING] = "Missing",
+};
+
+bool fix_release_uses_rpm(const char *release)
+{
+    return !starts_with(release, "debian:") && !starts_with(release, "ubuntu:");
+}
+
+int fix_compare(bool uses_rpm, const char *a, const char *b)
+{
+    return uses_rpm ? rpm_compare(a, b) : deb_version_compare(a, b);
+}
+
+static bool is_kernel_source(const char *name)
+{
+    static const char *const kernels[] = {"linux", "linux-*", "kernel", "kernel-*"};
+    static const char *const others[] = {"*firmware*", "*macros*", "linux-base", "linux-atm"};
+    return pkg_fits_one(kernels, ARRAY_SIZE(kernels), name) &&
+           !pkg_fits_one(others, ARRAY_SIZE(others), name);
+}
+
+/* ---- the list ---- */
+
+static char *copy(const char *text)
+{
+    return text != NULL ? xstrdup(text) : NULL;
+}
+
+static char *find_series(const struct fix_evidence *evidence)
+{
+    const char *fixed = rpm_without_epoch(wire_text(evidence->fixed)), *tag = strstr(fixed, ".el");
+    if (evidence->kind == FIX_RECORD && tag != NULL && strchr(evidence->release, '.') != NULL) {
+        return xstrndup(tag, 1 + strcspn(tag + 1, "."));
+    }
+    int size = 0;
+    sscanf(fixed, "%*[0-9].%*[0-9].%n", &size);
+    return size > 0 && is_kernel_source(evidence->name) ? xstrndup(fixed, (size_t)size) : NULL;
+}
+
+void fix_add(struct fix_list *list, const struct fix_evidence *evidence)
+{
+    if (list->count >= 2 * list->merged_count + MERGE_AFTER) {
+        fix_merge(list);
+    }
+    *ARRAY_APPEND(list->items, list->count) = (struct fix_evidence){
+        .kind = evidence->kind,
+        .release = xstrdup(evidence->release),
+        .name = xstrdup(evidence->name),
+        .introduced = copy(evidence->introduced),
+        .last = copy(evidence->last),
+        .fixed = copy(evidence->fixed),
+        .series = evidence->series != NULL ? xstrdup(evidence->series) : find_series(evidence),
+        .text = xstrdup(wire_text(evidence->text))};
+}
+
+static void free_evidence(const struct fix_evidence *item)
+{
+    const char *const texts[] = {item->release, item->name,   item->introduced, item->last,
+                                 item->fixed,   item->series, item->text};
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+        free((void *)(uintptr_t)texts[i]);
+    }
+}
+
+/* Returns 0 for two records that differ at most in the fixed version. */
+static int compare_ranges(const struct fix_evidence *a, const struct fix_evidence *b)
+{
+    const char *const pairs[][2] = {{a->name, b->name},
+                                    {a->release, b->release},
+                                    {a->series, b->series},
+                                    {a->introduced, b->introduced},
+                                    {a->last, b->last}};
+    int order = 0;
+    for (size_t i = 0; order == 0 && i < ARRAY_SIZE(pairs); i++) {
+        order = strcmp(wire_text(pairs[i][0]), wire_text(pairs[i][1]));
+    }
+    order = order != 0 ? order : (int)a->kind - (int)b->kind;
+    return order != 0 ? order : (a->fixed != NULL) - (b->fixed != NULL);
+}
+
+/* Among those, the highest fixed version comes first. */
+static int compare_evidence(const void *left, const void *right)
+{
+    const struct fix_evidence *a = left, *b = right;
+    int order = compare_ranges(a, b);
+    if (order == 0 && a->fixed != NULL) {
+        order = fix_compare(fix_release_uses_rpm(a->release), b->fixed, a->fixed);
+    }
+    return order != 0 ? order : strcmp(a->text, b->text);
+}
+
+void fix_merge(struct fix_list *list)
+{
+    uint32_t kept = 0;
+    if (list->count > 0) {
+        qsort(list->items, list->count, sizeof *list->items, compare_evidence);
+    }
+    for (uint32_t i = 0; i < list->count; i++) {
+        const struct fix_evidence *item = &list->items[i];
+        if (kept > 0 && item->kind == FIX_RECORD &&
+            compare_ranges(item, &list->items[kept - 1]) == 0) {
+            free_evidence(item);
+        } else {
+            list->items[kept++] = *item;
+        }
+    }
+    list->count = list->merged_count = kept;
+}
+
+void fix_list_clear(struct fix_list *list)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        free_evidence(&list->items[i]);
+    }
+    free(list->items);
+    *list = (struct fix_list){0};
+}
+
+static bool covers(const struct fix_evidence *evidence, const char *release)
+{
+    const char *rest = skip_prefix(release, evidence->release);
+    return rest != NULL && (*rest == '\0' || *rest == '.');
+}
+
+bool fix_has_record(const struct fix_list *list, const char *release)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (list->items[i].kind == FIX_RECORD && covers(&list->items[i], release)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* One package under one of its names. */
+struct subject {
+    const struct fix_list *list;
+    const struct fix_node *node;
+    struct fix_package *package;
+    const char *name;
+    bool by_source; /* the evidence has the versions of the source */
+};
+
+/* Returns the subject's next evidence of a kind, or with `previous` NULL the first; or NULL. */
+static const struct fix_evidence *next_evidence(const struct subject *subject, enum fix_kind kind,
+                                                const struct fix_evidence *previous)
+{
+    const struct fix_list *list = subject->list;
+    uint32_t at = previous != NULL ? (uint32_t)(previous - list->items) + 1 : 0;
+    for (uint32_t end = previous != NULL ? at : list->count; at < end;) {
+        uint32_t middle = at + (end - at) / 2;
+        if (strcmp(list->items[middle].name, subject->name) < 0) {
+            at = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    for (; at < list->count && streq(list->items[at].name, subject->name); at++) {
+        if (list->items[at].kind == kind && covers(&list->items[at], subject->node->release)) {
+            return &list->items[at];
+        }
+    }
+    return NULL;
+}
+
+#define FOR_EACH_EVIDENCE(item, subject, kind)                                                     \
+    for (const struct fix_evidence *item = NULL;                                                   \
+         (item = next_evidence(subject, kind, item)) != NULL;)
+
+/* ---- versions ---- */
+
+static bool has_flag(const struct fix_package *package, const char *flag)
+{
+    return strstr(package->facts[FACT_FLAGS], flag) != NULL;
+}
+
+static bool has_source_version(const struct fix_package *package)
+{
+    return streq(rpm_without_epoch(package->facts[FACT_VERSION]),
+                 rpm_without_epoch(package->facts[FACT_SOURCE_VERSION]));
+}
+
+static const char *version_of(const struct subject *subject)
+{
+    return subject->package->facts[subject->by_source ? FACT_SOURCE_VERSION : FACT_VERSION];
+}
+
+/* Compares the installed version with another. rpm does not record the epoch of a source, and a
+ * subpackage may have one of its own, so that must be new enough with and without it. */
+static int compare_with(const struct subject *subject, const char *other)
+{
+    if (!subject->node->uses_rpm || !subject->by_source) {
+        return fix_compare(subject->node->uses_rpm, version_of(subject), other);
+    }
+    int plain = rpm_compare(version_of(subject), rpm_without_epoch(other));
+    int whole = has_source_version(subject->package)
+                    ? rpm_compare(subject->package->facts[FACT_VERSION], other)
+                    : plain;
+    return plain < whole ? plain : whole;
+}
+
+static void keep_newer(const struct subject *subject, const struct fix_evidence **kept,
+                       const struct fix_evidence *item)
+{
+    if (*kept == NULL || (*kept)->fixed == NULL ||
+        (item->fixed != NULL &&
+         fix_compare(subject->node->uses_rpm, item->fixed, (*kept)->fixed) > 0)) {
+        *kept = item;
+    }
+}
+
+/* Where the package's versions are not those of the evidence, any later one must do. */
+static void require(const struct subject *subject, const char *fixed)
+{
+    struct fix_package *package = subject->package;
+    const char *installed = package->facts[FACT_VERSION];
+    if (fixed == NULL) {
+        return;
+    }
+    bool is_older = compare_with(subject, fixed) < 0;
+    if ((!subject->by_source || streq(installed, version_of(subject)) ||
+         (subject->node->uses_rpm && has_source_version(package))) &&
+        is_older == (fix_compare(subject->node->uses_rpm, installed, fixed) < 0)) {
+        cau_replace(&package->required, xstrdup(fixed));
+    } else if (is_older) {
+        cau_replace(&package->required, xasprintf("%s+0", installed));
+    }
+}
+
+static void set_verdict(const struct subject *subject, enum fix_state state,
+                        const struct fix_evidence *evidence, const char *reason)
+{
+    struct fix_package *package = subject->package;
+    package->state = state;
+    package->evidence = evidence;
+    package->fixed = evidence != NULL && state != FIX_UNKNOWN ? evidence->fixed : NULL;
+    package->reason = reason;
+    require(subject, package->fixed);
+}
+
+/* ---- advisories ---- */
+
+enum relevance { OTHER_SERIES, SAME_RELEASE, SAME_MINOR_RELEASE };
+
+static enum relevance find_relevance(const struct subject *subject, const struct fix_evidence *item)
+{
+    const char *stream = subject->package->facts[FACT_STREAM], *series = wire_text(item->series);
+    const char *version = rpm_without_epoch(version_of(subject)), *tag = strstr(version, series);
+    if (item->kind == FIX_RECORD && (*stream != '\0' || strchr(series, ':') != NULL)) {
+        STRV streams = {0};
+        strv_split(&streams, series, " ");
+        return strv_contains(&streams, stream) ? SAME_RELEASE : OTHER_SERIES;
+    }
+    if (*series == '.') {
+        return tag != NULL && strchr(".", tag[strlen(series)]) != NULL ? SAME_MINOR_RELEASE
+                                                                       : OTHER_SERIES;
+    }
+    return starts_with(version, series) ? SAME_RELEASE : OTHER_SERIES;
+}
+
+/* Returns false if no evidence of this kind names the subject. */
+static bool judge_by_ranges(const struct subject *subject, enum fix_kind kind)
+{
+    const struct fix_evidence *any = NULL, *affects = NULL, *clears = NULL;
+    enum relevance best = OTHER_SERIES;
+    FOR_EACH_EVIDENCE (item, subject, kind) {
+        enum relevance relevance = find_relevance(subject, item);
+        best = relevance > best ? relevance : best;
+        any = item;
+    }
+    FOR_EACH_EVIDENCE (item, subject, kind) {
+        bool is_before = item->introduced != NULL && compare_with(subject, item->introduced) < 0;
+        bool is_after = item->fixed != NULL
+                            ? compare_with(subject, item->fixed) >= 0
+                            : item->last != NULL && compare_with(subject, item->last) > 0;
+        if (find_relevance(subject, item) != best) {
+            continue;
+        }
+        if (!is_before && !is_after) {
+            keep_newer(subject, &affects, item);
+        } else if (item->last == NULL && (clears == NULL || !is_before)) {
+            keep_newer(subject, &clears, item);
+        }
+    }
+    if (affects != NULL) {
+        set_verdict(subject, FIX_MISSING, affects,
+                    affects->fixed == NULL ? "no fix is published for this release" : NULL);
+    } else if (clears != NULL && best != OTHER_SERIES) {
+        bool is_fixed = clears->fixed != NULL && compare_with(subject, clears->fixed) >= 0;
+        set_verdict(subject, FIX_FIXED, clears,
+                    is_fixed ? NULL : "this version was never affected");
+        if (!is_fixed) {
+            subject->package->fixed = NULL;
+            cau_replace(&subject->package->required, NULL);
+        }
+    } else if (any != NULL) {
+        set_verdict(subject, FIX_UNKNOWN, any,
+                    best == OTHER_SERIES ? "the fix is for another series of versions"
+                                         : "no fixed version is named");
+    }
+    return any != NULL;
+}
+
+/* Debian's records name sources. Those for rpm name sources or binary packages, and a binary
+ * package then also stands for the others of its source. */
+static void judge_by_advisories(struct subject subject, enum fix_kind kind)
+{
+    const struct fix_node *node = subject.node;
+    if (node->uses_rpm && judge_by_ranges(&subject, kind)) {
+        return;
+    }
+    const char *source = subject.name = subject.package->facts[FACT_SOURCE];
+    subject.by_source = true;
+    bool is_judged = judge_by_ranges(&subject, kind);
+    for (uint32_t i = 0; !is_judged && node->uses_rpm && i < node->count; i++) {
+        const struct fix_package *sibling = &node->packages[i];
+        subject.name = sibling->name;
+        is_judged = streq(sibling->facts[FACT_SOURCE], source) && has_source_version(sibling) &&
+                    judge_by_ranges(&subject, kind);
+    }
+}
+
+/* ---- changelogs and updates ---- */
+
+static bool has_phrase(const char *quote, const char *phrases)
+{
+    STRV list = {0};
+    strv_split(&list, phrases, ",");
+    for (uint32_t i = 0; i < list.count; i++) {
+        if (strcasestr(quote, list.list[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Phrases with which an entry names a CVE that it may not have fixed. */
+#define DOUBTS                                                                                     \
+    "not fix,n't fix,no fix,unfixed,not yet,not been,not address,not appl,not patch,unpatched,"    \
+    "revert,back out,backed out,incomplete,partial,insufficient, still ,remains,follow-up,"        \
+    "follow up,followup,postpone,todo,reintrod,re-introd,regress,work around,workaround"
+
+/* Returns whether an entry only removes a patch that the upstream source has taken over. */
+static bool only_drops_patch(const char *quote)
+{
+    return has_phrase(quote, "upstream") && has_phrase(quote, "upstreamed,drop,remove") &&
+           !has_phrase(quote, "fix," DOUBTS);
+}
+
+/* An entry that follows the first one must show that the fix is still there. */
+static bool raises_doubt(const char *quote, bool is_first)
+{
+    return has_phrase(quote, DOUBTS) ||
+           (!is_first && !only_drops_patch(quote) &&
+            (!has_phrase(quote, "fix") || has_phrase(quote, "drop,remove,disable,undo")));
+}
+
+/* Only the changelog of the very version shows that it has a fix. */
+static void judge_by_changelog(const struct subject *binary)
+{
+    const struct subject source = {binary->list, binary->node, binary->package,
+                                   binary->package->facts[FACT_SOURCE], true};
+    const struct fix_evidence *first = NULL, *doubt = NULL, *later = NULL, *update = NULL;
+    FOR_EACH_EVIDENCE (item, &source, FIX_CHANGELOG) {
+        if (streq(item->last, version_of(&source))) {
+            first =
+                first == NULL || deb_version_compare(item->fixed, first->fixed) < 0 ? item : first;
+        } else if (compare_with(&source, item->fixed) < 0 && !only_drops_patch(item->text) &&
+                   find_relevance(&source, item) != OTHER_SERIES) {
+            keep_newer(&source, &later, item);
+        }
+    }
+    FOR_EACH_EVIDENCE (item, &source, FIX_CHANGELOG) {
+        if (first != NULL && streq(item->last, first->last) &&
+            raises_doubt(item->text, streq(item->fixed, first->fixed))) {
+            keep_newer(&source, &doubt, item);
+        }
+    }
+    FOR_EACH_EVIDENCE (item, binary, FIX_UPDATE) {
+        if (compare_with(binary, item->fixed) < 0 && !only_drops_patch(item->text)) {
+            keep_newer(binary, &update, item);
+        }
+    }
+    if (first == NULL && later != NULL) {
+        set_verdict(&source, FIX_MISSING, later, NULL);
+    } else if (first != NULL && (later != NULL || update != NULL)) {
+        set_verdict(&source, FIX_UNKNOWN, first, "a newer version names the CVE again");
+        require(update != NULL ? binary : &source, update != NULL ? update->fixed : later->fixed);
+    } else if (doubt != NULL) {
+        set_verdict(&source, FIX_UNKNOWN, doubt, "its changelog leaves doubt about the fix");
+    } else if (first != NULL) {
+        set_verdict(&source, FIX_FIXED, first, NULL);
+    } else if (binary->package->state == FIX_NOT_INSTALLED &&
+               next_evidence(&source, FIX_CHANGELOG, NULL) != NULL) {
+        set_verdict(&source, FIX_UNKNOWN, NULL, "no changelog of this version names the CVE");
+    }
+}
+
+/* With apt, an update has only mentioned the CVE, so it shows no more than what lacks the fix. */
+static void judge_by_updates(const struct subject *subject)
+{
+    const struct fix_evidence *any = NULL, *lacks = NULL, *has = NULL;
+    for (enum fix_kind kind = FIX_UPDATE; kind <= FIX_RUN; kind++) {
+        FOR_EACH_EVIDENCE (item, subject, kind) {
+            any = item;
+            if (item->last != NULL && compare_with(subject, item->last) <= 0) {
+                keep_newer(subject, &lacks, item);
+            } else if (subject->node->uses_rpm && compare_with(subject, item->fixed) == 0) {
+                has = item;
+            }
+        }
+    }
+    if (lacks != NULL || has != NULL) {
+        set_verdict(subject, lacks != NULL ? FIX_MISSING : FIX_FIXED, lacks != NULL ? lacks : has,
+                    NULL);
+    } else if (any != NULL && subject->package->state == FIX_NOT_INSTALLED) {
+        set_verdict(subject, FIX_UNKNOWN, NULL, "nothing shows that this version has the fix");
+    }
+}
+
+/* ---- packages ---- */
+
+static bool has_own_name(const struct fix_package *package, const char *pattern)
+{
+    return fnmatch(pattern, package->name, 0) == 0 ||
+           fnmatch(pattern, package->facts[FACT_KEY], 0) == 0;
+}
+
+bool fix_is_named(const struct fix_package *package, const char *pattern)
+{
+    return has_own_name(package, pattern) || fnmatch(pattern, package->facts[FACT_SOURCE], 0) == 0;
+}
+
+/* A version without an epoch stands for any epoch, which would otherwise outrank it. */
+static void judge_by_version(struct subject subject, const struct fix_question *question)
+{
+    const char *wanted = question->version;
+    if (wanted == NULL) {
+        const struct fix_evidence *newest = NULL;
+        FOR_EACH_EVIDENCE (item, &subject, FIX_VERSION) {
+            keep_newer(&subject, &newest, item);
+        }
+        wanted = newest != NULL ? newest->fixed : version_of(&subject);
+    } else {
+        subject.by_source = !has_own_name(subject.package, question->package);
+    }
+    const char *installed = version_of(&subject), *plain = rpm_without_epoch(installed);
+    CAU_OWNED char *least = xasprintf(
+        "%.*s%s",
+        question->version != NULL && strchr(wanted, ':') == NULL ? (int)(plain - installed) : 0,
+        installed, wanted);
+    subject.package->state = compare_with(&subject, least) < 0 ? FIX_MISSING : FIX_FIXED;
+    subject.package->fixed = wanted;
+    require(&subject, least);
+}
+
+static bool is_decided(const struct fix_package *package)
+{
+    return package->state == FIX_FIXED || package->state == FIX_MISSING;
+}
+
+/* `has_record`: a record for the node's release says which packages are affected. */
+static void judge_package(const struct subject *subject, const struct fix_question *question,
+                          bool has_record)
+{
+    struct fix_package *package = subject->package;
+    if (question->package != NULL) {
+        if (fix_is_named(package, question->package) &&
+            (!has_flag(package, FACT_SUPERSEDED) || streq(package->name, question->package))) {
+            judge_by_version(*subject, question);
+        }
+        return;
+    }
+    if (has_flag(package, FACT_SUPERSEDED)) {
+        return;
+    }
+    judge_by_advisories(*subject, FIX_RECORD);
+    if (has_record && package->state == FIX_NOT_INSTALLED && !has_flag(package, FACT_KERNEL)) {
+        return;
+    }
+    if (!is_decided(package)) {
+        judge_by_advisories(*subject, FIX_REPOSITORY);
+    }
+    if (!is_decided(package)) {
+        judge_by_changelog(subject);
+    }
+    if (!is_decided(package) &&
+        (package->evidence == NULL || package->evidence->kind != FIX_CHANGELOG)) {
+        judge_by_updates(subject);
+    }
+}
+
+/* ---- nodes ---- */
+
+/* With apt, a new kernel has another name. It comes with a metapackage, which on Ubuntu has a
+ * source and versions of its own. */
+static void require_metapackages(struct fix_node *node)
+{
+    bool lacks_kernel = false;
+    for (struct fix_package *package = node->packages; package < node->packages + node->count;
+         package++) {
+        lacks_kernel |= has_flag(package, FACT_KERNEL) && package->state == FIX_MISSING &&
+                        package->fixed != NULL;
+        if (fnmatch(FACTS_KERNEL_PACKAGES, package->name, 0) == 0 &&
+            *package->facts[FACT_WAITING] == '\0') {
+            cau_replace(&package->required, NULL);
+        }
+    }
+    for (uint32_t i = 0; lacks_kernel && i < node->count; i++) {
+        struct fix_package *package = &node->packages[i];
+        if (starts_with(package->facts[FACT_SOURCE], "linux-meta") &&
+            *package->facts[FACT_WAITING] != '\0') {
+            package->state = FIX_MISSING;
+            package->reason = "its update brings the next kernel";
+            cau_replace(&package->required, xasprintf("%s+0", package->facts[FACT_VERSION]));
+        }
+    }
+}
+
+enum fix_state fix_judge(struct fix_node *node, const struct fix_question *question,
+                         const struct fix_list *list)
+{
+    bool has_record = fix_has_record(list, node->release);
+    bool concerns_kernel = false, rests_on_changelog = false;
+    for (uint32_t i = 0; question->package == NULL && !concerns_kernel && i < list->count; i++) {
+        const struct fix_evidence *item = &list->items[i];
+        concerns_kernel = covers(item, node->release) && is_kernel_source(item->name);
+    }
+    for (uint32_t i = 0; i < node->count; i++) {
+        struct fix_package *package = &node->packages[i];
+        judge_package(&(struct subject){list, node, package, package->name, false}, question,
+                      has_record);
+        rests_on_changelog |= !has_record && package->state == FIX_FIXED &&
+                              package->evidence != NULL && package->evidence->kind == FIX_CHANGELOG;
+    }
+    for (uint32_t i = 0; i < node->count; i++) {
+        struct fix_package *package = &node->packages[i];
+        bool is_judged = package->state != FIX_NOT_INSTALLED;
+        if (is_judged && has_flag(package, FACT_UNFINISHED)) {
+            package->state = FIX_MISSING;
+            package->reason = "its installation is not finished";
+        } else if (!is_judged && concerns_kernel && has_flag(package, FACT_KERNEL)) {
+            package->state = FIX_UNKNOWN;
+            package->reason = "the fix is for another kernel";
+        } else if (package->state <= FIX_FIXED && rests_on_changelog &&
+                   has_flag(package, FACT_HELD)) {
+            package->state = FIX_UNKNOWN;
+            package->reason = "the node holds back an update, whose changelog may name the CVE";
+        }
+    }
+    if (!node->uses_rpm) {
+        require_metapackages(node);
+    }
+    return question->package != NULL || has_record ? FIX_NOT_INSTALLED : FIX_UNKNOWN;
+}
