@@ -2,6 +2,7 @@
 #include "core/cli/flags.h"
 #include "core/cli/help.h"
 #include "core/cli/options.h"
+#include "core/driver/advisories.h"
 #include "core/driver/exit.h"
 #include "core/util/json_write.h"
 #include "core/util/owned.h"
@@ -25,7 +26,10 @@ static const char *metavar_of(const struct cau_option *option)
         return "N|auto";
     }
     if (option->check_item) {
-        return "NAME=N,...";
+        return option->check_item == cau_check_cve        ? "ID,..."
+               : option->check_item == cau_check_advisory ? "ID|FILE|DIR,..."
+               : option->check_item == cau_check_package  ? "NAME,..."
+                                                          : "NAME=N,...";
     }
     return option->check ? "RULE..." : metavars[option->type];
 }

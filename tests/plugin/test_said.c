@@ -25,6 +25,7 @@ static void test_plain(void)
               "31m \xff caf\xc3\xa9\x7f!\n",
               " 31m ? caf\xc3\xa9 !");
     check_log("broken \x1b[", "broken");
+    check_log("+ mysql -ps3cret\n++ cat key\nc++ failed\n+1", "c++ failed\n+1");
 }
 
 /* The end counts. */

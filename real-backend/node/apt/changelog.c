@@ -38,8 +38,9 @@ struct changelog {
 struct changelogs {
     struct changelog *list;
     uint32_t count;
-    const char *cve;      /* the only number to look for, or NULL for all */
-    char *heading, *item; /* with `cve`: the text of the current "*" item, and of a nested one */
+    const char *cve;       /* the only number to look for, or NULL for all */
+    struct cau_text *item; /* while reading: the current "*" item, followed by a nested one */
+    size_t heading_size;   /* of the former, if there is a nested one; else 0 */
 };
 
 static void clear_changelogs(struct changelogs *changelogs)
@@ -55,8 +56,6 @@ static void clear_changelogs(struct changelogs *changelogs)
         free(changelog->source);
     }
     free(changelogs->list);
-    free(changelogs->heading);
-    free(changelogs->item);
 }
 
 /* Starts an entry if the line is like "openssl (3.0.11-1) bookworm; urgency=medium". */
@@ -91,22 +90,23 @@ static bool names_cve(const char *text, const char *cve)
 static void parse_item(struct changelogs *changelogs, struct entry *entry, const char *line)
 {
     const char *text = line + strspn(line, " \t");
-    const char *heading = wire_text(changelogs->heading), *item = wire_text(changelogs->item);
-    if (*text != '\0' && strchr("*-+[", *text) == NULL) {
-        char **open = *item != '\0' ? &changelogs->item : &changelogs->heading;
-        cau_replace(open, xasprintf("%.*s %s", QUOTE_MAX, wire_text(*open), text));
-        return;
+    struct cau_text *item = changelogs->item;
+    if (*text == '\0' || strchr("*-+[", *text) != NULL) {
+        if (names_cve(item->data, changelogs->cve)) {
+            const char *earlier = wire_text(entry->quote);
+            size_t known = changelogs->heading_size;
+            known = memmem(earlier, strlen(earlier), item->data, known) != NULL ? known : 0;
+            cau_replace(&entry->quote,
+                        xasprintf("%.*s%.*s", QUOTE_MAX, earlier, QUOTE_MAX, item->data + known));
+        }
+        bool is_nested = starts_with(text, "- ") || starts_with(text, "+ ");
+        item->size = !is_nested                     ? 0
+                     : changelogs->heading_size > 0 ? changelogs->heading_size
+                                                    : item->size;
+        changelogs->heading_size = item->size;
     }
-    if (names_cve(heading, changelogs->cve) || names_cve(item, changelogs->cve)) {
-        bool repeats = entry->quote != NULL && strstr(entry->quote, heading) != NULL;
-        cau_replace(&entry->quote, xasprintf("%.*s %s %s", QUOTE_MAX, wire_text(entry->quote),
-                                             repeats ? "" : heading, item));
-    }
-    bool is_nested = starts_with(text, "- ") || starts_with(text, "+ ");
-    cau_replace(&changelogs->item, is_nested ? xstrdup(text) : NULL);
-    if (!is_nested) {
-        cau_replace(&changelogs->heading, xstrdup(starts_with(text, "-- ") ? "" : text));
-    }
+    cau_text_say(item, " ");
+    cau_text_say(item, text);
 }
 
 static void parse_line(void *context, const char *bytes, size_t size)
@@ -138,9 +138,13 @@ static void parse_line(void *context, const char *bytes, size_t size)
 static void read_changelogs(struct changelogs *changelogs, const char *const *argv)
 {
     NODE_TOOL tool = {.argv = argv, .limit_ms = READ_MS, .line = parse_line, .ctx = changelogs};
+    CAU_TEXT(item);
+    changelogs->item = &item;
+    changelogs->heading_size = 0;
     *ARRAY_APPEND(changelogs->list, changelogs->count) = (struct changelog){0};
     node_tool_run(&tool);
     parse_line(changelogs, "", 0); /* ends the last item */
+    changelogs->item = NULL;
 }
 
 static const struct changelog *find_changelog(const struct changelogs *changelogs,
@@ -222,7 +226,8 @@ static char *join_new_cves(const struct update *update, const struct changelogs 
     return changelogs->cve != NULL ? strv_join(&cves, " ") : cau_advisories_join(&cves);
 }
 
-void apt_find_new_cves(struct strv *ret, const struct apt_options *options, const struct strv *ids, const char *only)
+void apt_find_new_cves(struct strv *ret, const struct apt_options *options, const struct strv *ids,
+                       const char *only)
 {
     CAU_AT_END(apt_state_done) struct apt_state state = {0};
     CAU_AT_END(clear_changelogs) struct changelogs changelogs = {.cve = only};

@@ -10,7 +10,8 @@
 /* For each NAME=VERSION, adds the CVE numbers of the entries that are newer than the installed
  * version, as one text for wire_update.advisories. The text is empty if the changelog has none, or
  * if the package has not been downloaded. With `only`, it quotes what they say about that CVE. */
-void apt_find_new_cves(struct strv *ret, const struct apt_options *options, const struct strv *ids, const char *only);
+void apt_find_new_cves(struct strv *ret, const struct apt_options *options, const struct strv *ids,
+                       const char *only);
 
 /* Returns the path of a downloaded package, malloc'd, or NULL. The name has no architecture. */
 char *apt_find_download(const char *name, const char *version);

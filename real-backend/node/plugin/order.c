@@ -333,7 +333,7 @@ static void conclude(struct ear *ear)
     const char *own = wire_text(end->text);
     end->unfit = end->unfit && lack == NULL;
     if (lack != NULL || !ear->ok) {
-        const char *errors = ear->tool->errors;
+        CAU_OWNED char *errors = plugin_log(ear->tool->errors, strlen(ear->tool->errors));
         CAU_OWNED char *last = plugin_words(errors, strlen(errors), LAST_WORDS, false);
         bool words = *last != '\0';
         char *text =

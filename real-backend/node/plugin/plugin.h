@@ -131,7 +131,8 @@ size_t plugin_character(const char *at, size_t left);
 char *plugin_words(const char *text, size_t size, size_t max, bool head);
 
 /* The last lines of what a tool printed, "\n" between them, as a terminal would show them without
- * colours: at most PLUGIN_LOG_LINES and PLUGIN_TEXT_MAX bytes, none empty. malloc'd. */
+ * colours: at most PLUGIN_LOG_LINES and PLUGIN_TEXT_MAX bytes, none empty. malloc'd. The lines of a
+ * shell's `set -x` are left out, because they show the passwords in its commands. */
 char *plugin_log(const char *text, size_t size);
 
 /* Adds a line to the last ones that a tool printed, and drops old ones when there are too many. */

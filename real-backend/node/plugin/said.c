@@ -74,7 +74,13 @@ char *plugin_log(const char *text, size_t size)
     while (text < end) {
         const char *stop = memchr(text, '\n', (size_t)(end - text));
         size_t length = (size_t)((stop == NULL ? end : stop) - text);
-        add_line(&log, text, length);
+        size_t depth = 0;
+        while (depth < length && text[depth] == '+') {
+            depth++;
+        }
+        if (depth == 0 || depth == length || text[depth] != ' ') {
+            add_line(&log, text, length);
+        }
         text += length + 1;
     }
     size_t from = log.size, lines = 0;

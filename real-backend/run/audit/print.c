@@ -75,7 +75,9 @@ static void print_change(const cJSON *change, const char *prefix)
     print_line(&line, NULL);
 }
 
-static void print_package(const struct audit_query *query, const cJSON *package)
+/* The packages of one source share their evidence, which is printed once. */
+static void print_package(const struct audit_query *query, const cJSON *package,
+                          const char *previous_evidence)
 {
     const char *installed = text_of(package, "InstalledVersion"),
                *fixed = text_of(package, "FixedVersion");
@@ -92,7 +94,7 @@ static void print_package(const struct audit_query *query, const cJSON *package)
     }
     print_line(&line, package);
     const char *evidence = text_of(package, "Evidence");
-    if (*evidence != '\0') {
+    if (*evidence != '\0' && !streq(evidence, previous_evidence)) {
         int size = (int)strnlen(evidence, EVIDENCE_SHOWN);
         size += (int)strcspn(evidence + size, " ");
         cau_text_clear(&line);
@@ -142,8 +144,10 @@ static void print_cluster(const struct audit_query *query, const cJSON *cluster)
         cau_text_clear(&line);
         cau_text_printf(&line, "  %s: %s", text_of(node, "Node"), describe_state(query, node));
         print_line(&line, node);
+        const char *evidence = NULL;
         JSON_FOR_EACH (package, json_get(node, "Packages")) {
-            print_package(query, package);
+            print_package(query, package, evidence);
+            evidence = text_of(package, "Evidence");
         }
         if (*text_of(node, "Caveats") != '\0') {
             cau_text_clear(&line);

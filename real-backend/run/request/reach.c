@@ -73,7 +73,7 @@ static const char *argument_remedy(const struct cau_pair *argument)
 {
     if (strcasecmp(argument->name, "QueryString") == 0) {
         return "only Windows Update knows it; remove it to install all updates, or select packages "
-               "with Query and Exclude";
+               "with --package and --exclude-package";
     }
     if (strcasecmp(argument->name, "RequireSmbEncryption") == 0) {
         return "the plug-in reads a directory; remove it, and mount the share with encryption";
@@ -106,7 +106,7 @@ static int translate_arguments(const struct run_request *request, const char *pl
         if (strcasecmp(pair->name, "IncludeRecommendedUpdates") == 0) {
             run_say(request,
                     "note: %s: has no effect; all updates are installed unless you select some, "
-                    "as with Select=security",
+                    "as with --security",
                     pair->name);
         } else {
             cau_table_add(&kept, pair->name, pair->value);

@@ -83,7 +83,7 @@ EXAMPLES = r"""
 - name: Install the security updates that staging has survived
   caucus.fleet.update:
     after: [test, staging]
-    options: [--cau-plugin-arguments, Select=security]
+    options: [--security]
 """
 
 RETURN = r"""
