@@ -27,7 +27,7 @@ static const char *metavar_of(const struct cau_option *option)
     }
     if (option->check_item) {
         return option->check_item == cau_check_cve        ? "ID,..."
-               : option->check_item == cau_check_advisory ? "ID|FILE|DIR,..."
+               : option->check_item == cau_check_advisory ? "ID|PATH,..."
                : option->check_item == cau_check_package  ? "NAME,..."
                                                           : "NAME=N,...";
     }

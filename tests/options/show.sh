@@ -18,7 +18,7 @@ if [ "$option" = --every ]; then
         fail "$name: is in $cases, and no option"
     done
     for name in $(jq -r '.elsewhere[].test' "$cases" | sort -u); do
-        case " $(find tests/unit tests/golden tests/cli tests/real -name "test_${name#*.}.*") " in
+        case " $(find tests/unit tests/golden tests/cli tests/plugin tests/real -name "test_${name#*.}.*") " in
         *"/${name%%.*}/"*) ;;
         *) fail "$name: there is no such test" ;;
         esac

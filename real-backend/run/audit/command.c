@@ -58,7 +58,7 @@ static int store_question(void *into, const struct cau_flag *flag, const char *t
 static const struct cau_flag flags[] = {
     {.what = "The question"},
     {"--cve", "ID", "a CVE number, such as CVE-2026-1234", QUESTION},
-    {"--advisory", "ID|FILE|DIR...",
+    {"--advisory", "ID|PATH...",
      "an advisory's id, or records in the OSV format; with an id or --cve, only its records count",
      QUESTION},
     {"--package", "NAME[=VERSION]",

@@ -131,10 +131,9 @@ static const struct {
     {"--exclude", "NAME,...", "do not scan these nodes", RUN_SCAN},
     {"--security", NULL, "only security updates", RUN_SCAN},
     {"--cve", "ID,...", "only the fixes of these CVE numbers", RUN_SCAN},
-    {"--advisory", "ID|FILE|DIR,...", "only the fixes of these advisories or OSV records",
-     RUN_SCAN},
-    {"--package", "NAME[=VERSION],...", "only these binary or source packages", RUN_SCAN},
-    {"--exclude-package", "NAME[=VERSION],...", "not these binary or source packages", RUN_SCAN},
+    {"--advisory", "ID|PATH,...", "only the fixes of these advisories or OSV records", RUN_SCAN},
+    {"--package", "NAME,...", "only these binary or source packages", RUN_SCAN},
+    {"--exclude-package", "NAME,...", "not these binary or source packages", RUN_SCAN},
     {"--cau-plugin-name", "NAME,...", "the plug-ins to use [the nodes' package manager]", RUN_SCAN},
     {"--cau-plugin-arguments", "TABLE...", "their arguments, once for each plug-in", RUN_SCAN},
     {"--cau-plugin-arguments", "TABLE", "test: the arguments of the plug-in", RUN_PLUGIN},
@@ -415,6 +414,18 @@ static int take_options(struct run_request *request)
     return 0;
 }
 
+/* Returns a flag of audit/selection.h that is on the command line, or NULL. */
+static const char *find_typed_selection(const struct run_request *request)
+{
+    CAU_AT_END(cau_options_done) struct cau_options typed;
+    cau_options_init(&typed);
+    for (size_t i = 0; i < request->setting_count; i++) {
+        CAU_OWNED char *why = NULL;
+        cau_option_set_text(&typed, request->settings[i].option, request->settings[i].text, &why);
+    }
+    return selection_find_flag(&typed);
+}
+
 /* Flags that do not go together. */
 static int check_flags(const struct run_request *request)
 {
@@ -455,15 +466,9 @@ static int check_flags(const struct run_request *request)
         return wrong(request, request->approved != NULL ? "--approved" : "--retry-suspects",
                      "cannot be combined with a rollback");
     }
-    for (size_t i = 0; given->policy.rollback && i < request->setting_count; i++) {
-        CAU_AT_END(cau_options_done) struct cau_options typed;
-        CAU_OWNED char *why = NULL;
-        cau_options_init(&typed);
-        cau_option_set_text(&typed, request->settings[i].option, request->settings[i].text, &why);
-        if (selection_find_flag(&typed) != NULL) {
-            return wrong(request, selection_find_flag(&typed),
-                         "a rollback selects packages only by the arguments Query and Exclude");
-        }
+    if (given->policy.rollback && find_typed_selection(request) != NULL) {
+        return wrong(request, find_typed_selection(request),
+                     "a rollback selects packages only by the arguments Query and Exclude");
     }
     if (given->partial && !given->policy.rollback) {
         return wrong(request, "--partial", "applies only to a rollback");

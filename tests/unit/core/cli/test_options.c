@@ -370,7 +370,8 @@ static void test_copy_and_read_back(void)
                            : strcmp(option->name, "window") == 0 ? "Sat,Sun"
                            : option->fallback != NULL && strcmp(option->fallback, "true") == 0
                                ? "false"
-                           : option->check_item ? "b=2,a=majority"
+                           : strcmp(option->name, "min_instances") == 0 ? "b=2,a=majority"
+                           : option->check_item ? "CVE-2026-1002,CVE-2026-1001"
                            : option->check      ? "command=a,b"
                                                 : values[option->type];
 
