@@ -23,9 +23,10 @@ ends 0 scan root@n1 --cve cve-2026-1001 $apt --format json
 want "both nodes must get only tls: $(cat "$tmp/out")" [ "$(jq -r .UpdateId "$tmp/out" | xargs)" = 'tls=2 tls=2' ]
 
 echo "a plan finds its advisory from another directory"
-# shellcheck source=/dev/null
-ecosystem=$(. /etc/os-release && echo "${NAME%% *}:$VERSION_ID")
-jq -n --arg ecosystem "$ecosystem" '{id: "SA-1", affected: [{package: {ecosystem: $ecosystem, name: "tls"},
+for node in n1 n2; do
+    printf 'ID=debian\nVERSION_ID=12\n' | install -D /dev/stdin "$paper/$node/etc/os-release"
+done
+jq -n '{id: "SA-1", affected: [{package: {ecosystem: "Debian:12", name: "tls"},
     ranges: [{type: "ECOSYSTEM", events: [{introduced: "0"}, {fixed: "2"}]}]}]}' >"$tmp/advisory.json"
 cd "$tmp"
 # shellcheck disable=SC2086
