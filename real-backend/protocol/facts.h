@@ -26,7 +26,8 @@ enum facts_package_field {
 #define FACT_UNFINISHED "u"
 #define FACT_KERNEL     "k" /* the newest kernel; with rpm, that of each name */
 #define FACT_SUPERSEDED "s" /* it belongs to an older kernel, and is never updated */
-#define FACT_HELD       "h" /* the node keeps the waiting version away, and has not downloaded it */
+#define FACT_HELD       "h" /* the node's settings keep the waiting version away */
+#define FACT_DOWNLOADED "d" /* with apt: the changelog of that version can be read */
 
 /* With apt, the images, modules and headers of a kernel have its release in their names. */
 #define FACTS_KERNEL_PACKAGES "linux-*-[0-9]*.[0-9]*"

@@ -132,6 +132,7 @@ cases_of_selection() {
     [ "$manager" = apt ] || selects tls --cve CVE-2026-1003
     refuses 'osv[.]dev.*--advisory' scan local --cve CVE-2026-9999
     refuses 'no repository offers 9-1' run local --force --advisory /srv/osv/SA-2.json
+    refuses 'leaves it out' scan local --package libssl --exclude-package ssl
     refuses 'no record is for its release' scan local --advisory /srv/osv/SA-3.json
     refuses 'no node has' scan local --package nosuch
     audit --package ssl=2 libssl Missing
@@ -147,6 +148,8 @@ cases_of_selection() {
     source=ssl build libssl 3
     publish
     selects '' --advisory /srv/osv/SA-1.json
+    caucus report audit local --advisory /srv/osv/SA-1.json --advisory /srv/osv/SA-3.json --format json
+    check "a file for another release is not passed over" '.[0].Clusters[0].Nodes[0].State == "Unknown"'
 
     echo '{"id": "SA-4", "affected": [' >"$root/srv/osv/cut.json"
     refuses 'cut[.]json' report audit local --advisory /srv/osv --cve CVE-2026-2001

@@ -40,6 +40,7 @@ check "a damaged changelog is named, and hides no other" '.[0].Clusters[0].Nodes
 inside apt-mark hold libssl >/dev/null
 caucus report audit local --cve CVE-2026-1002 --format json
 check "a changelog does not clear a node that holds back an unread update" '.[0].Clusters[0].Nodes[0].State == "Unknown"'
+refuses 'holds back' scan local --package libssl
 inside apt-mark unhold libssl >/dev/null
 
 download_web() {
@@ -71,6 +72,17 @@ caucus report audit local --cve CVE-2026-2000 --format json
 check "a package lacks the fix that another of its source has" "$packages_are"' [["client", "Fixed"], ["server", "Missing"]]'
 caucus report audit local --cve CVE-2026-3000 --format json
 check "so does the newest kernel" "$packages_are"' [["linux-image-6.1.0-2-amd64", "Missing"], ["linux-libc-dev", "Fixed"]]'
+
+refuses 'linux-image-6.1.0-2-amd64.*no repository offers' scan local --cve CVE-2026-3000
+
+package main linux-image-generic 6.1.1.1-1 'Source: linux-meta'
+by_hand linux-image-generic 6.1.1.1
+package main linux-image-generic 6.1.2.1-1 'Source: linux-meta'
+publish
+selects linux-image-generic --package linux --skip-update-checks
+caucus scan local --exclude-package linux --skip-update-checks
+holds "Ubuntu's kernel is excluded with its metapackage" eval '! grep linux-image "$said"'
+inside dpkg -r linux-image-generic >/dev/null
 
 package main linux-image-amd64 6.1.1-1 'Source: linux-signed (6.1.1+1)'
 by_hand linux-image-amd64 6.1.1

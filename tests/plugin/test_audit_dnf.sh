@@ -19,6 +19,7 @@ cases_of_selection
 echo 'exclude=tls*' >>"$root/etc/dnf/dnf.conf"
 rm -r "$root"/srv/node/var/lib/caucus/runs # they know the fix too
 audit --cve CVE-2026-1003 tls Missing
+refuses 'holds back' scan local --cve CVE-2026-1003
 ask Scan Advisory=CVE-2026-1003
 check "a CVE is not taken for an advisory that has no packages" '.[-1] | .result == "failed" and (.text | test("--cve"))'
 [ "$failed" = 0 ]

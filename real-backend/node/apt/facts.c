@@ -16,7 +16,7 @@
 /* What is known about a package besides dpkg's database. */
 struct details {
     const char *waiting; /* borrowed from the policy; or NULL */
-    bool is_held;
+    bool is_held, is_downloaded;
     time_t installed_at; /* or 0 */
     char *previous;
 };
@@ -155,8 +155,8 @@ static char *find_waiting(struct facts *facts, const struct apt_options *given)
             CAU_OWNED char *name = xstrndup(package->name, strcspn(package->name, ":"));
             CAU_OWNED char *download = apt_find_download(name, waiting);
             details->waiting = waiting;
-            details->is_held = download == NULL &&
-                               (streq(package->want, "hold") || !streq(waiting, table->candidate));
+            details->is_downloaded = download != NULL;
+            details->is_held = streq(package->want, "hold") || !streq(waiting, table->candidate);
         }
     }
     return why;
@@ -217,10 +217,10 @@ static void add_row(struct strv *rows, const struct facts *facts, uint32_t index
     char time[32];
     CAU_OWNED char *source = source_of(package);
     CAU_OWNED char *flags =
-        xasprintf("%s%s%s%s", dpkg_unfinished(package->status) ? FACT_UNFINISHED : "",
+        xasprintf("%s%s%s%s%s", dpkg_unfinished(package->status) ? FACT_UNFINISHED : "",
                   package == facts->kernel ? FACT_KERNEL : "",
                   is_superseded(package, facts->kernel) ? FACT_SUPERSEDED : "",
-                  details->is_held ? FACT_HELD : "");
+                  details->is_held ? FACT_HELD : "", details->is_downloaded ? FACT_DOWNLOADED : "");
     facts_add_package(
         rows,
         (const char *[FACT_PACKAGE_FIELDS]){

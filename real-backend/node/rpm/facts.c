@@ -3,8 +3,20 @@
 
 #include "real-backend/node/rpm/rpm.h"
 
+/* The newer versions of installed packages, and what the package manager would do about them. */
+struct updates {
+    struct rpm_list newer;
+    struct rpm_plan plan;
+};
+
+static void clear_updates(struct updates *updates)
+{
+    rpm_list_done(&updates->newer);
+    rpm_plan_done(&updates->plan);
+}
+
 /* Adds the row for a line of the query below, unless a newer version is installed beside it. */
-static void add_row(struct strv *rows, const struct rpm_task *task, const struct rpm_list *newer,
+static void add_row(struct strv *rows, const struct rpm_task *task, const struct updates *updates,
                     char *line)
 {
     RPM_LIST one = {0};
@@ -13,7 +25,7 @@ static void add_row(struct strv *rows, const struct rpm_task *task, const struct
     if (!rpm_add_id(&one, id)) {
         return;
     }
-    const struct rpm_package *package = one.list, *waiting = rpm_newest(newer, package);
+    const struct rpm_package *package = one.list, *waiting = rpm_newest(&updates->newer, package);
     const struct rpm_package *newest = rpm_newest(&task->state.installed, package);
     if (newest == NULL || rpm_compare(package->version, newest->version) < 0) {
         return;
@@ -27,9 +39,14 @@ static void add_row(struct strv *rows, const struct rpm_task *task, const struct
     }
     const char *module = strsep(&line, ":"), *stream = strsep(&line, ":");
     CAU_OWNED char *label = stream != NULL ? xasprintf("%s:%s", module, stream) : NULL;
+    /* rpm_is_kernel also accepts other vendors' modules. */
+    bool is_kernel =
+        starts_with(package->name, "kernel") && rpm_is_kernel(&task->state, package->name);
+    bool is_held = waiting != NULL && rpm_newest(&updates->plan.changes, package) == NULL;
     CAU_OWNED char *flags =
-        xasprintf("%s%s", rpm_has(&task->state.unfinished, package->id) ? FACT_UNFINISHED : "",
-                  rpm_is_kernel(&task->state, package->name) ? FACT_KERNEL : "");
+        xasprintf("%s%s%s", is_held ? FACT_HELD : "",
+                  rpm_has(&task->state.unfinished, package->id) ? FACT_UNFINISHED : "",
+                  is_kernel ? FACT_KERNEL : "");
     char time[32];
     facts_add_package(rows,
                       (const char *[FACT_PACKAGE_FIELDS]){
@@ -39,7 +56,7 @@ static void add_row(struct strv *rows, const struct rpm_task *task, const struct
                           cau_word_time((uint32_t)strtoul(seconds, NULL, 10) * 1000LL, time)});
 }
 
-static bool add_rows(struct strv *rows, struct rpm_task *task, const struct rpm_list *newer)
+static bool add_rows(struct strv *rows, struct rpm_task *task, const struct updates *updates)
 {
     STRV argv = {0}, lines = {0};
     strv_split(&argv, "rpm -qa --qf", " ");
@@ -50,7 +67,7 @@ static bool add_rows(struct strv *rows, struct rpm_task *task, const struct rpm_
     rpm_call(task, &argv);
     strv_split(&lines, task->output.data, "\n");
     for (uint32_t i = 0; i < lines.count; i++) {
-        add_row(rows, task, newer, lines.list[i]);
+        add_row(rows, task, updates, lines.list[i]);
     }
     return task->status == 0 || rpm_fail(task, "rpm -qa", task->errors);
 }
@@ -58,7 +75,8 @@ static bool add_rows(struct strv *rows, struct rpm_task *task, const struct rpm_
 void rpm_report_facts(struct rpm_task *task)
 {
     const struct wire_packages *asked = &task->request->packages;
-    RPM_LIST fixes = {0}, newer = {0};
+    RPM_LIST fixes = {0};
+    CAU_AT_END(clear_updates) struct updates updates = {0};
     STRV rows = {0}, held = {0};
     if (!asked->refresh) {
         rpm_recall_sources(task);
@@ -69,7 +87,8 @@ void rpm_report_facts(struct rpm_task *task)
     }
     if ((asked->advisory != NULL && !task->manager->advisories(task, asked->advisory, &fixes)) ||
         (asked->list_waiting &&
-         !task->manager->newer(task, &(struct rpm_plan){0}, &newer, &held))) {
+         (!task->manager->plan(task, NULL, &updates.plan) ||
+          !task->manager->newer(task, &updates.plan, &updates.newer, &held)))) {
         plugin_say_note(FACTS_CAVEAT,
                         "no index of its repositories can be read; run `caucus scan`");
         cau_replace(&task->why, NULL);
@@ -81,7 +100,7 @@ void rpm_report_facts(struct rpm_task *task)
                 FACT_REPOSITORY, fix->name, fix->version, NULL, fix->advisory});
         }
     }
-    if (!add_rows(&rows, task, &newer)) {
+    if (!add_rows(&rows, task, &updates)) {
         plugin_say_failed(task->error, "%s", task->why);
         return;
     }

@@ -22,12 +22,16 @@ struct audit_query {
     struct fix_question question; /* it borrows from `text` */
     char *text;
     struct fix_list evidence;
-    uint32_t record_count; /* of the OSV files, as far as they match the question */
-    char *record_id;       /* of the first that names a package, or NULL */
-    struct strv names;     /* patterns for the packages whose changes are wanted */
-    bool selects;          /* a scan or a run asks, so the indexes are fetched first */
-    bool refreshed;        /* for an earlier question */
-    const char *plugin;    /* the run's package manager, or NULL for that of each node */
+    const struct strv *files;          /* with OSV records; borrowed */
+    struct fix_list *records;          /* by file or directory */
+    uint32_t record_count;             /* of all those, as far as they match the question */
+    bool is_collection;                /* there is no id, and some directory has several records */
+    char *record_id;                   /* of the first that names a package, or NULL */
+    struct strv names;                 /* patterns for the packages whose changes are wanted */
+    bool selects;                      /* a scan or a run asks, so the indexes are fetched first */
+    bool refreshed;                    /* for an earlier question */
+    const struct cau_options *options; /* of the run, or NULL */
+    const char *plugin; /* the run's package manager, or NULL for that of each node */
     const struct wire_pair *arguments; /* the user's, for that plug-in; borrowed */
     uint32_t argument_count;
 };
@@ -63,9 +67,9 @@ cJSON *audit_collect(struct history_source *source, const struct audit_query *qu
 
 /* ---- judge.c ---- */
 
-/* Returns the answer for the facts in each row's `status`, whose evidence it adds to the query.
- * With `selects`, a package may also have the RequiredVersion of fix_package. The caller deletes
- * it. */
+/* Returns the answer for the facts in each row's `status`, whose evidence it adds to the query. The
+ * caller deletes it. With `selects`, a package also has the RequiredVersion of fix_package, and an
+ * Obstacle if that version cannot be installed. IsDue says that a run would do something for it. */
 cJSON *audit_judge(struct audit_query *query, const struct fleet_row *rows, size_t count);
 
 /* ---- print.c ---- */

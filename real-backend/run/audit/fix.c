@@ -39,15 +39,28 @@ static char *copy(const char *text)
     return text != NULL ? xstrdup(text) : NULL;
 }
 
+/* Returns "6.1." of "1:6.1.100-1", or else ""; malloc'd. */
+static char *find_branch(const char *version)
+{
+    int size = 0;
+    sscanf(rpm_without_epoch(version), "%*[0-9].%*[0-9].%n", &size);
+    return xstrndup(rpm_without_epoch(version), (size_t)size);
+}
+
 static char *find_series(const struct fix_evidence *evidence)
 {
-    const char *fixed = rpm_without_epoch(wire_text(evidence->fixed)), *tag = strstr(fixed, ".el");
-    if (evidence->kind == FIX_RECORD && tag != NULL && strchr(evidence->release, '.') != NULL) {
+    const char *fixed = wire_text(evidence->fixed), *tag = strstr(fixed, ".el");
+    bool is_module = evidence->kind == FIX_RECORD && strstr(fixed, ".module") != NULL;
+    if (evidence->kind == FIX_RECORD && !is_module && tag != NULL &&
+        strchr(evidence->release, '.') != NULL) {
         return xstrndup(tag, 1 + strcspn(tag + 1, "."));
     }
-    int size = 0;
-    sscanf(fixed, "%*[0-9].%*[0-9].%n", &size);
-    return size > 0 && is_kernel_source(evidence->name) ? xstrndup(fixed, (size_t)size) : NULL;
+    return is_module || is_kernel_source(evidence->name) ? find_branch(fixed) : NULL;
+}
+
+static bool names_streams(const struct fix_evidence *evidence)
+{
+    return strchr(wire_text(evidence->series), ':') != NULL;
 }
 
 void fix_add(struct fix_list *list, const struct fix_evidence *evidence)
@@ -149,6 +162,7 @@ bool fix_has_record(const struct fix_list *list, const char *release)
 struct subject {
     const struct fix_list *list;
     const struct fix_node *node;
+    const struct fix_question *question;
     struct fix_package *package;
     const char *name;
     bool by_source; /* the evidence has the versions of the source */
@@ -182,7 +196,7 @@ static const struct fix_evidence *next_evidence(const struct subject *subject, e
 
 /* ---- versions ---- */
 
-static bool has_flag(const struct fix_package *package, const char *flag)
+bool fix_has_flag(const struct fix_package *package, const char *flag)
 {
     return strstr(package->facts[FACT_FLAGS], flag) != NULL;
 }
@@ -253,63 +267,82 @@ static void set_verdict(const struct subject *subject, enum fix_state state,
 
 /* ---- advisories ---- */
 
-enum relevance { OTHER_SERIES, SAME_RELEASE, SAME_MINOR_RELEASE };
-
-static enum relevance find_relevance(const struct subject *subject, const struct fix_evidence *item)
+/* Returns whether a record is for another module stream than the package's. If either does not name
+ * its stream, the versions must show that. */
+static bool is_other_stream(const struct subject *subject, const struct fix_evidence *item)
 {
-    const char *stream = subject->package->facts[FACT_STREAM], *series = wire_text(item->series);
-    const char *version = rpm_without_epoch(version_of(subject)), *tag = strstr(version, series);
-    if (item->kind == FIX_RECORD && (*stream != '\0' || strchr(series, ':') != NULL)) {
-        STRV streams = {0};
-        strv_split(&streams, series, " ");
-        return strv_contains(&streams, stream) ? SAME_RELEASE : OTHER_SERIES;
+    const char *stream = subject->package->facts[FACT_STREAM];
+    bool is_module = strstr(version_of(subject), ".module") != NULL || *stream != '\0';
+    STRV streams = {0};
+    strv_split(&streams, names_streams(item) ? item->series : "", " ");
+    return item->kind == FIX_RECORD && item->fixed != NULL &&
+           (is_module != (strstr(item->fixed, ".module") != NULL) ||
+            (*stream != '\0' && streams.count > 0 && !strv_contains(&streams, stream)));
+}
+
+/* Returns whether an installed version above the fixed one descends from it. */
+static bool is_same_series(const struct subject *subject, const struct fix_evidence *item)
+{
+    const char *version = rpm_without_epoch(version_of(subject)), *series = wire_text(item->series);
+    const char *tag = strstr(version, series);
+    if (is_other_stream(subject, item) ||
+        (strstr(version, "~bpo") != NULL && strstr(wire_text(item->fixed), "~bpo") == NULL)) {
+        return false;
     }
-    if (*series == '.') {
-        return tag != NULL && strchr(".", tag[strlen(series)]) != NULL ? SAME_MINOR_RELEASE
-                                                                       : OTHER_SERIES;
+    if (names_streams(item)) {
+        CAU_OWNED char *branch = find_branch(item->fixed);
+        return *subject->package->facts[FACT_STREAM] != '\0' || starts_with(version, branch);
     }
-    return starts_with(version, series) ? SAME_RELEASE : OTHER_SERIES;
+    return *series == '.' ? tag != NULL && strchr(".", tag[strlen(series)]) != NULL
+                          : starts_with(version, series);
+}
+
+/* Only the records of the highest rank count. A minor release's own fix replaces that of the major
+ * release, but only if both are for the same flaw. */
+static int rank_record(const struct subject *subject, const struct fix_evidence *item)
+{
+    bool is_minor = *wire_text(item->series) == '.' && is_same_series(subject, item);
+    return is_other_stream(subject, item) ? 0 : is_minor && subject->question->is_one_flaw ? 2 : 1;
 }
 
 /* Returns false if no evidence of this kind names the subject. */
 static bool judge_by_ranges(const struct subject *subject, enum fix_kind kind)
 {
-    const struct fix_evidence *any = NULL, *affects = NULL, *clears = NULL;
-    enum relevance best = OTHER_SERIES;
+    const struct fix_evidence *any = NULL, *affects = NULL, *clears = NULL, *no_fix = NULL;
+    int best = 0;
     FOR_EACH_EVIDENCE (item, subject, kind) {
-        enum relevance relevance = find_relevance(subject, item);
-        best = relevance > best ? relevance : best;
+        int rank = rank_record(subject, item);
+        best = rank > best ? rank : best;
         any = item;
     }
     FOR_EACH_EVIDENCE (item, subject, kind) {
+        if (rank_record(subject, item) != best) {
+            continue;
+        }
         bool is_before = item->introduced != NULL && compare_with(subject, item->introduced) < 0;
         bool is_after = item->fixed != NULL
                             ? compare_with(subject, item->fixed) >= 0
                             : item->last != NULL && compare_with(subject, item->last) > 0;
-        if (find_relevance(subject, item) != best) {
-            continue;
-        }
         if (!is_before && !is_after) {
             keep_newer(subject, &affects, item);
-        } else if (item->last == NULL && (clears == NULL || !is_before)) {
+        } else if (item->last != NULL) {
+            no_fix = streq(item->last, item->introduced) ? no_fix : item;
+        } else if (is_same_series(subject, item) && (clears == NULL || !is_before)) {
             keep_newer(subject, &clears, item);
         }
     }
     if (affects != NULL) {
         set_verdict(subject, FIX_MISSING, affects,
                     affects->fixed == NULL ? "no fix is published for this release" : NULL);
-    } else if (clears != NULL && best != OTHER_SERIES) {
-        bool is_fixed = clears->fixed != NULL && compare_with(subject, clears->fixed) >= 0;
-        set_verdict(subject, FIX_FIXED, clears,
-                    is_fixed ? NULL : "this version was never affected");
-        if (!is_fixed) {
-            subject->package->fixed = NULL;
-            cau_replace(&subject->package->required, NULL);
-        }
+    } else if (no_fix != NULL && (clears == NULL || !subject->question->is_one_flaw)) {
+        set_verdict(subject, FIX_UNKNOWN, no_fix, "no fixed version is named");
+    } else if (clears != NULL && clears->fixed != NULL &&
+               compare_with(subject, clears->fixed) >= 0) {
+        set_verdict(subject, FIX_FIXED, clears, NULL);
+    } else if (clears != NULL) {
+        set_verdict(subject, FIX_FIXED, NULL, "this version was never affected");
     } else if (any != NULL) {
-        set_verdict(subject, FIX_UNKNOWN, any,
-                    best == OTHER_SERIES ? "the fix is for another series of versions"
-                                         : "no fixed version is named");
+        set_verdict(subject, FIX_UNKNOWN, any, "the fix is for another series of versions");
     }
     return any != NULL;
 }
@@ -360,26 +393,41 @@ static bool only_drops_patch(const char *quote)
            !has_phrase(quote, "fix," DOUBTS);
 }
 
+/* Returns whether an entry speaks of taking a patch away. */
+static bool removes_patch(const char *quote)
+{
+    static const char *const verbs[] = {"drop", "remov", "disabl", "undo"};
+    for (size_t i = 0; i < ARRAY_SIZE(verbs); i++) {
+        if (has_phrase(wire_text(strcasestr(quote, verbs[i])), "patch,fix,diff")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* An entry that follows the first one must show that the fix is still there. */
 static bool raises_doubt(const char *quote, bool is_first)
 {
-    return has_phrase(quote, DOUBTS) ||
-           (!is_first && !only_drops_patch(quote) &&
-            (!has_phrase(quote, "fix") || has_phrase(quote, "drop,remove,disable,undo")));
+    return !only_drops_patch(quote) && (has_phrase(quote, DOUBTS) || removes_patch(quote) ||
+                                        (!is_first && !has_phrase(quote, "fix")));
 }
 
 /* Only the changelog of the very version shows that it has a fix. */
 static void judge_by_changelog(const struct subject *binary)
 {
-    const struct subject source = {binary->list, binary->node, binary->package,
-                                   binary->package->facts[FACT_SOURCE], true};
+    const struct subject source = {binary->list,
+                                   binary->node,
+                                   binary->question,
+                                   binary->package,
+                                   binary->package->facts[FACT_SOURCE],
+                                   true};
     const struct fix_evidence *first = NULL, *doubt = NULL, *later = NULL, *update = NULL;
     FOR_EACH_EVIDENCE (item, &source, FIX_CHANGELOG) {
         if (streq(item->last, version_of(&source))) {
             first =
                 first == NULL || deb_version_compare(item->fixed, first->fixed) < 0 ? item : first;
         } else if (compare_with(&source, item->fixed) < 0 && !only_drops_patch(item->text) &&
-                   find_relevance(&source, item) != OTHER_SERIES) {
+                   is_same_series(&source, item)) {
             keep_newer(&source, &later, item);
         }
     }
@@ -445,8 +493,9 @@ bool fix_is_named(const struct fix_package *package, const char *pattern)
 }
 
 /* A version without an epoch stands for any epoch, which would otherwise outrank it. */
-static void judge_by_version(struct subject subject, const struct fix_question *question)
+static void judge_by_version(struct subject subject)
 {
+    const struct fix_question *question = subject.question;
     const char *wanted = question->version;
     if (wanted == NULL) {
         const struct fix_evidence *newest = NULL;
@@ -473,22 +522,22 @@ static bool is_decided(const struct fix_package *package)
 }
 
 /* `has_record`: a record for the node's release says which packages are affected. */
-static void judge_package(const struct subject *subject, const struct fix_question *question,
-                          bool has_record)
+static void judge_package(const struct subject *subject, bool has_record)
 {
+    const struct fix_question *question = subject->question;
     struct fix_package *package = subject->package;
     if (question->package != NULL) {
         if (fix_is_named(package, question->package) &&
-            (!has_flag(package, FACT_SUPERSEDED) || streq(package->name, question->package))) {
-            judge_by_version(*subject, question);
+            (!fix_has_flag(package, FACT_SUPERSEDED) || streq(package->name, question->package))) {
+            judge_by_version(*subject);
         }
         return;
     }
-    if (has_flag(package, FACT_SUPERSEDED)) {
+    if (fix_has_flag(package, FACT_SUPERSEDED)) {
         return;
     }
     judge_by_advisories(*subject, FIX_RECORD);
-    if (has_record && package->state == FIX_NOT_INSTALLED && !has_flag(package, FACT_KERNEL)) {
+    if (has_record && package->state == FIX_NOT_INSTALLED && !fix_has_flag(package, FACT_KERNEL)) {
         return;
     }
     if (!is_decided(package)) {
@@ -505,27 +554,32 @@ static void judge_package(const struct subject *subject, const struct fix_questi
 
 /* ---- nodes ---- */
 
-/* With apt, a new kernel has another name. It comes with a metapackage, which on Ubuntu has a
+/* With apt, a new kernel has another name, so a metapackage must bring it. On Ubuntu, that has a
  * source and versions of its own. */
-static void require_metapackages(struct fix_node *node)
+static void require_metapackages(struct fix_node *node, bool wants_newest)
 {
-    bool lacks_kernel = false;
-    for (struct fix_package *package = node->packages; package < node->packages + node->count;
-         package++) {
-        lacks_kernel |= has_flag(package, FACT_KERNEL) && package->state == FIX_MISSING &&
-                        package->fixed != NULL;
-        if (fnmatch(FACTS_KERNEL_PACKAGES, package->name, 0) == 0 &&
-            *package->facts[FACT_WAITING] == '\0') {
-            cau_replace(&package->required, NULL);
-        }
+    bool lacks_kernel = false, has_metapackage = false;
+    for (uint32_t i = 0; i < node->count; i++) {
+        const struct fix_package *package = &node->packages[i];
+        lacks_kernel |= fix_has_flag(package, FACT_KERNEL) && package->fixed != NULL &&
+                        (package->state == FIX_MISSING || wants_newest);
     }
     for (uint32_t i = 0; lacks_kernel && i < node->count; i++) {
         struct fix_package *package = &node->packages[i];
-        if (starts_with(package->facts[FACT_SOURCE], "linux-meta") &&
-            *package->facts[FACT_WAITING] != '\0') {
+        bool is_waiting = *package->facts[FACT_WAITING] != '\0';
+        if (is_waiting && starts_with(package->facts[FACT_SOURCE], FIX_KERNEL_METAPACKAGES)) {
             package->state = FIX_MISSING;
             package->reason = "its update brings the next kernel";
             cau_replace(&package->required, xasprintf("%s+0", package->facts[FACT_VERSION]));
+        }
+        has_metapackage |= is_waiting && package->state == FIX_MISSING &&
+                           starts_with(package->name, "linux-image-");
+    }
+    for (uint32_t i = 0; has_metapackage && i < node->count; i++) {
+        struct fix_package *package = &node->packages[i];
+        if (fnmatch(FACTS_KERNEL_PACKAGES, package->name, 0) == 0 &&
+            *package->facts[FACT_WAITING] == '\0') {
+            cau_replace(&package->required, NULL);
         }
     }
 }
@@ -541,7 +595,7 @@ enum fix_state fix_judge(struct fix_node *node, const struct fix_question *quest
     }
     for (uint32_t i = 0; i < node->count; i++) {
         struct fix_package *package = &node->packages[i];
-        judge_package(&(struct subject){list, node, package, package->name, false}, question,
+        judge_package(&(struct subject){list, node, question, package, package->name, false},
                       has_record);
         rests_on_changelog |= !has_record && package->state == FIX_FIXED &&
                               package->evidence != NULL && package->evidence->kind == FIX_CHANGELOG;
@@ -549,20 +603,20 @@ enum fix_state fix_judge(struct fix_node *node, const struct fix_question *quest
     for (uint32_t i = 0; i < node->count; i++) {
         struct fix_package *package = &node->packages[i];
         bool is_judged = package->state != FIX_NOT_INSTALLED;
-        if (is_judged && has_flag(package, FACT_UNFINISHED)) {
+        if (is_judged && fix_has_flag(package, FACT_UNFINISHED)) {
             package->state = FIX_MISSING;
             package->reason = "its installation is not finished";
-        } else if (!is_judged && concerns_kernel && has_flag(package, FACT_KERNEL)) {
+        } else if (!is_judged && concerns_kernel && fix_has_flag(package, FACT_KERNEL)) {
             package->state = FIX_UNKNOWN;
             package->reason = "the fix is for another kernel";
         } else if (package->state <= FIX_FIXED && rests_on_changelog &&
-                   has_flag(package, FACT_HELD)) {
+                   fix_has_flag(package, FACT_HELD) && !fix_has_flag(package, FACT_DOWNLOADED)) {
             package->state = FIX_UNKNOWN;
             package->reason = "the node holds back an update, whose changelog may name the CVE";
         }
     }
     if (!node->uses_rpm) {
-        require_metapackages(node);
+        require_metapackages(node, question->package != NULL && question->version == NULL);
     }
     return question->package != NULL || has_record ? FIX_NOT_INSTALLED : FIX_UNKNOWN;
 }

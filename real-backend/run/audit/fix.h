@@ -46,9 +46,10 @@ struct fix_list {
     uint32_t count, merged_count;
 };
 
-/* Adds a copy. A higher version of another series proves nothing, so a record's `series` names its
- * module streams, such as "nodejs:20". Otherwise this function sets it, for a kernel ("6.1.") and
- * for a minor release with updates of its own (".el9_4"). */
+/* Adds a copy. A higher version of another series proves nothing, so a record's `series` may name
+ * its module streams, such as "nodejs:20". Otherwise this function sets it: for a kernel or a
+ * module
+ * ("6.1."), and for a minor release with updates of its own (".el9_4"). */
 void fix_add(struct fix_list *list, const struct fix_evidence *evidence);
 
 /* Sorts the list for fix_judge, and drops each record that another one implies. */
@@ -61,6 +62,7 @@ bool fix_has_record(const struct fix_list *list, const char *release);
 struct fix_question {
     const char *package, *version; /* a pattern, and the least version or NULL; or else */
     const char *id;                /* of a CVE or an advisory; NULL stands for all records */
+    bool is_one_flaw;              /* there is an id, or only one record */
 };
 
 /* The strings are borrowed, except for `name` and `required`. */
@@ -82,6 +84,10 @@ struct fix_node {
     uint32_t count;
 };
 
+/* On Ubuntu, the names of their sources begin with this. */
+#define FIX_KERNEL_METAPACKAGES "linux-meta"
+
+bool fix_has_flag(const struct fix_package *package, const char *flag);
 bool fix_release_uses_rpm(const char *release);
 int fix_compare(bool uses_rpm, const char *a, const char *b);
 

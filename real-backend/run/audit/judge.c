@@ -142,6 +142,43 @@ static char *describe_evidence(const struct fix_evidence *evidence)
                      evidence->text);
 }
 
+/* Returns why a run cannot install the required version, malloc'd; or NULL. */
+static char *find_obstacle(const struct audit_query *query, const struct fix_node *node,
+                           const struct fix_package *package)
+{
+    const char *waiting = or_null(package->facts[FACT_WAITING]);
+    if (waiting == NULL || !reaches_fix(node, package, waiting)) {
+        return xasprintf("it is at %s, and no repository offers %s or newer",
+                         package->facts[FACT_VERSION],
+                         package->fixed != NULL ? package->fixed : "an update");
+    }
+    for (uint32_t i = 0; i < query->options->excluded_package_count; i++) {
+        if (fix_is_named(package, query->options->excluded_packages[i])) {
+            return xstrdup("--exclude-package leaves it out");
+        }
+    }
+    return fix_has_flag(package, FACT_HELD)
+               ? xasprintf("the node's package manager holds back version %s", waiting)
+               : NULL;
+}
+
+static void describe_selection(cJSON *ret, const struct audit_query *query,
+                               const struct fix_node *node, const struct fix_package *package,
+                               enum fix_state state)
+{
+    bool is_lacking = state == FIX_MISSING || state == FIX_UNKNOWN;
+    bool needs_update = is_lacking && package->required != NULL;
+    CAU_OWNED char *obstacle = needs_update ? find_obstacle(query, node, package) : NULL;
+    bool is_due = (needs_update && obstacle == NULL) || state == FIX_RESTART_PENDING ||
+                  fix_has_flag(package, FACT_UNFINISHED);
+    json_set_string(ret, "RequiredVersion", package->required);
+    json_set(ret, "IsDue", cJSON_CreateBool(is_due));
+    json_set_string(ret, "Obstacle",
+                    is_due || !is_lacking ? NULL
+                    : obstacle != NULL    ? obstacle
+                                          : package->reason);
+}
+
 /* Takes ownership of `changes`. */
 static enum fix_state describe_package(cJSON *ret, const struct audit_query *query,
                                        const cJSON *facts, const struct fix_node *node,
@@ -169,7 +206,7 @@ static enum fix_state describe_package(cJSON *ret, const struct audit_query *que
     json_set_string(ret, "Message", message);
     json_set(ret, "Changes", changes);
     if (query->selects) {
-        json_set_string(ret, "RequiredVersion", package->required);
+        describe_selection(ret, query, node, package, state);
     }
     return state;
 }
@@ -198,12 +235,22 @@ static void add_absent_packages(struct fix_node *node, const cJSON *facts, bool 
     }
 }
 
-static char *explain_unknown(const struct audit_query *query, const struct fix_node *node)
+/* Returns why a node cannot be cleared whatever its packages show, malloc'd; or NULL. Without an
+ * id, each file is a question of its own. */
+static char *explain_unknown(const struct audit_query *query, const struct fix_node *node,
+                             bool lacks_evidence)
 {
-    return query->record_count > 0
-               ? xasprintf("no record is for its release, %s", node->release)
-               : xstrdup("neither the nodes' own data nor a stored run names it for a package of "
-                         "this node");
+    bool needs_files = query->question.id == NULL || (lacks_evidence && query->record_count > 0);
+    for (uint32_t i = 0; needs_files && query->files != NULL && i < query->files->count; i++) {
+        if (!fix_has_record(&query->records[i], node->release)) {
+            return xasprintf("no record is for its release, %s, in %s", node->release,
+                             query->files->list[i]);
+        }
+    }
+    return lacks_evidence ? xasprintf("%sneither the nodes' own data nor a stored run names it for "
+                                      "a package of this node",
+                                      query->files->count > 0 ? "no record has this id, and " : "")
+                          : NULL;
 }
 
 static cJSON *judge_node(const struct audit_query *query, const cJSON *facts)
@@ -237,11 +284,11 @@ static cJSON *judge_node(const struct audit_query *query, const cJSON *facts)
         audit_package_clear(package);
     }
     free(node.packages);
-    CAU_OWNED char *unknown = state == FIX_NOT_INSTALLED && otherwise == FIX_UNKNOWN
-                                  ? explain_unknown(query, &node)
-                                  : NULL;
+    bool lacks_evidence = state == FIX_NOT_INSTALLED && otherwise == FIX_UNKNOWN;
+    CAU_OWNED char *unknown = error == NULL ? explain_unknown(query, &node, lacks_evidence) : NULL;
+    state = (error != NULL || unknown != NULL) && state < FIX_UNKNOWN ? FIX_UNKNOWN : state;
     json_set_string(answer, "Node", text_of(facts, "Node"));
-    json_set_string(answer, "State", fix_state_names[unknown != NULL ? FIX_UNKNOWN : state]);
+    json_set_string(answer, "State", fix_state_names[state]);
     json_set_string(answer, "Message", error != NULL ? error : unknown);
     json_set_string(answer, "Release", or_null(node.release));
     json_set_string(answer, "Caveats", json_get_string(facts, "Caveats", NULL));

@@ -255,8 +255,8 @@ static void read_ranges(struct package *package, struct cau_json *json)
     }
 }
 
-/* The listed versions usually lie within the ranges. A package without either is named as affected
- * up to version 0, so it is neither cleared nor accused. */
+/* The listed versions usually lie within the ranges. A package without ranges is also named as
+ * affected up to version 0, so that its other versions are neither cleared nor accused. */
 static void read_versions(struct package *package, struct cau_json *json)
 {
     bool has_ranges = package->range_count > 0;
@@ -268,7 +268,7 @@ static void read_versions(struct package *package, struct cau_json *json)
             add_range(package, version, version, NULL);
         }
     }
-    if (package->range_count == 0) {
+    if (!has_ranges) {
         add_range(package, NULL, "0", NULL);
     }
 }
@@ -301,23 +301,22 @@ static void read_affected(struct fix_list *list, struct cau_json *json, const ch
 
 /* ---- records ---- */
 
-/* Only the summary names the streams, as in "Important: nodejs:20 security update". The result
- * always has a colon, so that it counts as a list of streams. */
+/* Only the summary names the streams, as in "Important: nodejs:20 security update". Returns them
+ * malloc'd, or NULL. */
 static char *read_streams(struct cau_json *json)
 {
     CAU_OWNED char *summary = NULL;
     STRV words = {0};
     CAU_TEXT(streams);
-    cau_text_say(&streams, ":");
     if (cau_json_sees(json, '"') && cau_json_string(json, &summary)) {
         strv_split_n(&words, summary, strnlen(summary, WORD_MAX), " ,");
     }
     for (uint32_t i = 0; i < words.count; i++) {
         if (strchr(words.list[i], ':') != NULL && !ends_with(words.list[i], ":")) {
-            cau_text_printf(&streams, " %s", words.list[i]);
+            cau_text_item(&streams, " ", "%s", words.list[i]);
         }
     }
-    return cau_text_take(&streams);
+    return streams.size > 0 ? cau_text_take(&streams) : NULL;
 }
 
 static bool has_id(const struct strv *ids, const char *id)

@@ -20,12 +20,22 @@ char *audit_query_init(struct audit_query *ret, const char *package, const char 
         memcpy(ret->text, "CVE", 3);
     }
     ret->question.id = id != NULL ? ret->text : NULL;
+    ret->files = files;
+    ret->records = xcalloc(files->count, sizeof *ret->records);
     for (uint32_t i = 0; i < files->count; i++) {
-        char *why = osv_read(&ret->evidence, files->list[i], ret->question.id, &ret->record_count);
+        uint32_t count = 0;
+        char *why = osv_read(&ret->records[i], files->list[i], ret->question.id, &count);
         if (why != NULL) {
             return why;
         }
+        fix_merge(&ret->records[i]);
+        for (uint32_t k = 0; k < ret->records[i].count; k++) {
+            fix_add(&ret->evidence, &ret->records[i].items[k]);
+        }
+        ret->record_count += count;
+        ret->is_collection |= id == NULL && count > 1;
     }
+    ret->question.is_one_flaw = id != NULL || ret->record_count == 1;
     ret->record_id = ret->evidence.count > 0 ? xstrdup(ret->evidence.items[0].text) : NULL;
     for (uint32_t i = 0; i < ret->evidence.count && ret->names.count <= NAMES_MAX; i++) {
         strv_add_once(&ret->names, ret->evidence.items[i].name);
@@ -42,6 +52,10 @@ void audit_query_clear(struct audit_query *query)
     free(query->text);
     free(query->record_id);
     fix_list_clear(&query->evidence);
+    for (uint32_t i = 0; query->files != NULL && i < query->files->count; i++) {
+        fix_list_clear(&query->records[i]);
+    }
+    free(query->records);
     strv_clear(&query->names);
 }
 

@@ -66,7 +66,6 @@ struct outcome {
     bool is_known;       /* some node has a package that is concerned, or a record clears it */
     bool has_update;     /* some node is offered what it lacks, or only needs its restart */
     struct strv open;    /* "NODE: WHY" for what no update will settle */
-    struct strv kernels; /* the same for kernels, unless the update of a metapackage does */
     const char *release; /* of a node that needs the advisory's file, or NULL */
 };
 
@@ -80,27 +79,15 @@ static void add_package(struct selection *selection, struct outcome *outcome, co
 {
     const char *plugin = text_of(facts, "Plugin"), *key = text_of(package, "PackageName");
     const char *required = json_get_string(package, "RequiredVersion", NULL);
-    const char *waiting = json_get_string(package, "WaitingVersion", NULL);
-    const char *state = text_of(package, "State"), *message = text_of(package, "Message");
     if (required != NULL) { /* also if it is met, for the sake of a node that did not answer */
         CAU_OWNED char *name = audit_uses_rpm(plugin) ? audit_base_name(plugin, key) : xstrdup(key);
         CAU_OWNED char *id = xasprintf("%s=%s", name, required);
         strv_add_once(&selection->required, id);
     }
-    outcome->has_update |= streq(state, fix_state_names[FIX_RESTART_PENDING]);
-    bool is_missing = streq(state, fix_state_names[FIX_MISSING]);
-    if (!is_missing && !streq(state, fix_state_names[FIX_UNKNOWN])) {
-        return;
-    }
-    if (required != NULL && waiting != NULL &&
-        fix_compare(audit_uses_rpm(plugin), waiting, required) >= 0) {
-        outcome->has_update = true;
-    } else if (*message != '\0') {
-        strv_addf(&outcome->open, "%s: %s: %s", text_of(facts, "Node"), key, message);
-    } else {
-        strv_addf(required != NULL ? &outcome->open : &outcome->kernels,
-                  "%s: %s is at %s, and no repository offers %s or newer", text_of(facts, "Node"),
-                  key, text_of(package, "InstalledVersion"), text_of(package, "FixedVersion"));
+    outcome->has_update |= json_get_bool(package, "IsDue");
+    if (*text_of(package, "Obstacle") != '\0') {
+        strv_addf(&outcome->open, "%s: %s: %s", text_of(facts, "Node"), key,
+                  text_of(package, "Obstacle"));
     }
 }
 
@@ -130,9 +117,8 @@ static int conclude(const struct selection *selection, const struct audit_query 
                     const struct outcome *outcome, const char *label)
 {
     const struct run_request *request = selection->request;
-    bool is_collection = query->record_count > 1 && query->question.id == NULL;
     bool is_refused = !outcome->is_known || (!outcome->has_update && outcome->open.count > 0 &&
-                                             !is_collection && !selection->continues);
+                                             !query->is_collection && !selection->continues);
     if (!is_refused) {
         for (uint32_t i = 0; i < outcome->open.count; i++) {
             run_say(request, "note: %s: node %s", label, outcome->open.list[i]);
@@ -164,7 +150,7 @@ static void collect(struct selection *selection, struct audit_query *query)
 static int add_question(struct selection *selection, const char *package, const char *id,
                         const struct strv *files)
 {
-    AUDIT_QUERY query = {.selects = true};
+    AUDIT_QUERY query = {.selects = true, .options = &selection->request->options};
     char *why = audit_query_init(&query, package, id, files);
     if (why != NULL) {
         return run_say_why(selection->request, why, CAU_EXIT_INPUT);
@@ -180,8 +166,6 @@ static int add_question(struct selection *selection, const char *package, const 
         }
         node = node->next;
     }
-    strv_add_all(&outcome.open, outcome.has_update ? NULL : &outcome.kernels);
-    strv_clear(&outcome.kernels);
     int code = conclude(selection, &query, &outcome,
                         package != NULL ? package
                         : id != NULL    ? id
@@ -217,11 +201,12 @@ static int add_questions(struct selection *selection)
 }
 
 /* The plug-ins know only binary names. A name that matches nothing stays, so that they report it.
- */
+ * On Ubuntu, a kernel is excluded through its metapackages. */
 static void add_exclusion(struct strv *ret, const cJSON *facts, const char *text)
 {
     CAU_OWNED char *pattern = xstrndup(text, strcspn(text, "="));
-    bool is_source = false, is_binary = false;
+    STRV metapackages = {0};
+    bool is_source = false, is_binary = false, is_kernel = false;
     JSON_FOR_EACH (node, json_get(facts, "Nodes")) {
         JSON_FOR_EACH (row, json_get(node, "Packages")) {
             AUDIT_PACKAGE package = audit_parse_package(node, row->valuestring);
@@ -231,9 +216,13 @@ static void add_exclusion(struct strv *ret, const cJSON *facts, const char *text
                 CAU_OWNED char *id = xasprintf("%s%s", package.name, text + strlen(pattern));
                 strv_add_once(ret, id);
                 is_source = true;
+                is_kernel |= fix_has_flag(&package, FACT_KERNEL);
+            } else if (starts_with(package.facts[FACT_SOURCE], FIX_KERNEL_METAPACKAGES)) {
+                strv_add_once(&metapackages, package.name);
             }
         }
     }
+    strv_add_all(ret, is_kernel && streq(pattern, text) ? &metapackages : NULL);
     if (is_binary || !is_source) {
         strv_add_once(ret, text);
     }
@@ -260,6 +249,12 @@ int selection_resolve(struct cau_table *ret, const struct run_request *request,
     }
     if (plugin == CAU_PLUGINS_MAX) {
         run_say(request, "%s: needs one of the plug-ins apt, dnf and zypper", flag);
+        return CAU_EXIT_USAGE;
+    }
+    if (options->security && selection_is_narrow(options)) {
+        run_say(request,
+                "--security: cannot be combined with --cve, --advisory or --package, since "
+                "it could leave out what those ask for");
         return CAU_EXIT_USAGE;
     }
     struct selection selection = {

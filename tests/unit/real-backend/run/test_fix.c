@@ -12,6 +12,8 @@
     " 'ranges': [{'type': 'ECOSYSTEM', 'events': " events "}]}"
 #define RECORD(members, affected) "{'id': 'SA-1', " members " 'affected': [" affected "]}"
 
+static bool are_several_flaws;
+
 /* Reads a record that has ' for ". Returns the error message, malloc'd, or NULL. */
 static char *read_record(struct fix_list *list, const char *record, const char *id)
 {
@@ -43,7 +45,8 @@ static void check_states(const struct fix_list *list, const char *os, const char
     for (uint32_t i = 0; i < list_of_rows.count; i++) {
         *ARRAY_APPEND(node.packages, node.count) = audit_parse_package(facts, list_of_rows.list[i]);
     }
-    enum fix_state otherwise = fix_judge(&node, &(struct fix_question){0}, list);
+    enum fix_state otherwise =
+        fix_judge(&node, &(struct fix_question){.is_one_flaw = !are_several_flaws}, list);
     for (uint32_t i = 0; i < node.count; i++) {
         enum fix_state state = node.packages[i].state;
         cau_text_item(&states, " ", "%s",
@@ -143,6 +146,9 @@ static void test_series(void)
           "linux-generic|6.1.0.9|linux-meta|6.1.0.9|||6.1.0.10",
           "Missing Missing");
 
+    check(RECORD("", AFFECTED("Debian:12", "tls", FIXED_IN("2-1"))), "debian:12",
+          "tls|3-1~bpo12+1|tls|3-1~bpo12+1", "Unknown");
+
     static const char module[] =
         RECORD("'summary': 'Important: nodejs:18 security update',",
                AFFECTED("AlmaLinux:9", "nodejs", FIXED_IN("18.20-2.module_el9.4.0+99")));
@@ -162,10 +168,44 @@ static void test_series(void)
           "Missing Fixed Missing");
 }
 
+/* One record must not hide what another one says. */
+static void test_several_records(void)
+{
+    static const char *const rows[][5] = {
+        {RECORD("'summary': 'ruby:2.5',",
+                AFFECTED("AlmaLinux:8", "ruby", FIXED_IN("2.5.9-1.module"))),
+         RECORD("", AFFECTED("AlmaLinux:8", "ruby", FIXED_IN("2.5.9-2.module"))), "almalinux:8.10",
+         "a.noarch|2.5.9-1.module|ruby|2.5.9-1.module|ruby:2.5 "
+         "b.noarch|2.5.9-2.module|ruby|2.5.9-2.module|ruby:2.5 "
+         "c.noarch|3.1.2-1.module|ruby|3.1.2-1.module|ruby:3.1",
+         "Missing Fixed Unknown"},
+        {RECORD("", AFFECTED("Debian:12", "linux", FIXED_IN("6.8.0-40"))),
+         RECORD("", AFFECTED("Debian:12", "linux", FIXED_IN("6.11.0-9"))), "debian:12",
+         "image|6.8.0-50|linux|6.8.0-50||k", "Missing"},
+        {RECORD("", AFFECTED("Red Hat:rhel_eus:9.4::baseos", "tls", FIXED_IN("3-1.el9_4"))),
+         RECORD("", AFFECTED("Red Hat:enterprise_linux:9::baseos", "tls", FIXED_IN("4-1.el9"))),
+         "rhel:9.4", "tls.noarch|3-1.el9_4|tls|3-1.el9_4", "Missing"},
+        {RECORD("", AFFECTED("Debian:12", "tls", FIXED_IN("2"))),
+         RECORD("", AFFECTED("Debian:12", "tls", "[{'introduced': '0'}, {'last_affected': '2'}]")),
+         "debian:12", "tls|3|tls|3", "Unknown"},
+    };
+    are_several_flaws = true;
+    for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+        CAU_AT_END(fix_list_clear) struct fix_list list = {0};
+        CAU_OWNED char *first = read_record(&list, rows[i][0], NULL);
+        CAU_OWNED char *second = read_record(&list, rows[i][1], NULL);
+        CU_ASSERT(first == NULL && second == NULL);
+        check_states(&list, rows[i][2], rows[i][3], rows[i][4]);
+    }
+    are_several_flaws = false;
+}
+
 static void test_changelogs(void)
 {
     static const char *const rows[][3] = {
         {"* Fix CVE-2026-1001.", NULL, "Fixed"},
+        {"* Disable the patch for CVE-2026-1001, it breaks logins.", NULL, "Unknown"},
+        {"* CVE-2026-1001.patch: Disable SSLv3.", NULL, "Fixed"},
         {"* CVE-2026-1001 is not fixed yet.", NULL, "Unknown"},
         {"* Fix CVE-2026-1002, a follow-up of CVE-2026-1001 in asn", NULL, "Unknown"},
         {"* Fix CVE-2026-1001.", "* Revert the patch for CVE-2026-1001.", "Unknown"},
@@ -238,9 +278,13 @@ static void test_malformed(void)
 
 int main(void)
 {
-    static const struct unit_test tests[] = {
-        {"releases", test_releases},  {"ranges", test_ranges}, {"sources", test_sources},
-        {"series", test_series},      {"ids", test_ids},       {"changelogs", test_changelogs},
-        {"malformed", test_malformed}};
+    static const struct unit_test tests[] = {{"releases", test_releases},
+                                             {"ranges", test_ranges},
+                                             {"sources", test_sources},
+                                             {"series", test_series},
+                                             {"ids", test_ids},
+                                             {"changelogs", test_changelogs},
+                                             {"malformed", test_malformed},
+                                             {"several records", test_several_records}};
     return UNIT_MAIN("fixes", tests);
 }
