@@ -300,6 +300,35 @@ static char *check_unit(const char *folder, const char *name)
     return xasprintf("%s%s", problem, strchr(unit, '\r') != NULL ? hint : "");
 }
 
+/* Returns a setting of a generated unit, malloc'd; "" if the unit lacks it. */
+static char *read_setting(const char *folder, const char *unit, const char *name)
+{
+    CAU_OWNED char *path = xasprintf("%s/%s", folder, unit);
+    CAU_OWNED char *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
+    return get_setting(wire_text(text), name, "");
+}
+
+/* Adds the mounts that contain a unit's mount point or source. systemd requires them for that unit,
+ * even if they have noauto or nofail. */
+static void add_containing_mounts(const char *folder, const char *unit, struct strv *required)
+{
+    CAU_OWNED char *what = read_setting(folder, unit, "What");
+    CAU_OWNED char *where = read_setting(folder, unit, "Where");
+    CAU_OWNED char *source = xasprintf("%s/", what);
+    STRV units = {0};
+    node_list_dir(folder, &units);
+    for (uint32_t i = 0; i < units.count; i++) {
+        if (!ends_with(units.list[i], ".mount") || strv_contains(required, units.list[i])) {
+            continue;
+        }
+        CAU_OWNED char *other = read_setting(folder, units.list[i], "Where");
+        CAU_OWNED char *prefix = xasprintf("%s/", other);
+        if (starts_with(source, prefix) || starts_with(where, prefix)) {
+            strv_add(required, units.list[i]);
+        }
+    }
+}
+
 /* Lets systemd's generator write its units into a folder, and checks the required ones. Its status
  * is ignored, because the boot also goes on with the units that it could write. */
 static char *check_generated_units(const char *generator, const char *fstab)
@@ -320,6 +349,7 @@ static char *check_generated_units(const char *generator, const char *fstab)
     for (uint32_t i = 0; problem == NULL && i < required.count; i++) {
         if (ends_with(required.list[i], ".mount")) {
             problem = check_unit(folder, required.list[i]);
+            add_containing_mounts(folder, required.list[i], &required);
         }
     }
     cau_remove_tree(folder, false);

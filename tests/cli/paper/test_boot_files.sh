@@ -152,6 +152,13 @@ echo "$gone /data xfs defaults 0 2" >"$fstab"
 finds "$gone for /data"
 umount $generators
 finds "$gone for /data"
+# A required mount also requires those that contain its source or its mount point.
+printf '%s\n' '/dev/gone /data xfs noauto' '/data/www /www none bind' >"$fstab"
+finds '/dev/gone for /data'
+printf '%s\n' '/dev/gone /data xfs nofail' 'tmpfs /data/cache tmpfs defaults' >"$fstab"
+finds '/dev/gone for /data'
+printf '%s\n' '/dev/gone /data xfs noauto' '/data/www /www none bind,noauto' '/database /db none bind' >"$fstab"
+finds ''
 echo '/dev/disk /data xfs defaults 0 2' >"$fstab"
 finds '/data as xfs.* ext2'
 echo '/dev/blank /data ext4 defaults 0 2' >"$fstab"
