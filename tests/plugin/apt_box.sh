@@ -145,6 +145,8 @@ apt() { # VERB WORDS...: what it says is in $said
 has() { # NAME VERSION STATUS
     [ "$(inside dpkg-query -W -f '${Version} ${db:Status-Status}' "$1" 2>/dev/null)" = "$2 $3" ]
 }
+# The solver of apt 3.1 and later keeps an update back rather than remove a manually installed package.
+has_new_solver() { inside apt-config dump APT::Solver | grep -qx 'APT::Solver "3.0";'; }
 ids='[.[].update.id // empty]'
 result='.[-1].result'
 

@@ -170,7 +170,11 @@ cases_of_conflicts() {
     place=usr/share/app build lacking 4
     publish
     ask Scan
-    fails "a removal is refused" "AllowRemove.*eaten"
+    if [ "$manager" = apt ] && has_new_solver; then
+        notes "an update that removes a package is kept back" kept eater
+    else
+        fails "a removal is refused" "AllowRemove.*eaten"
+    fi
     ask Install eater=2
     fails "by an installation too" "AllowRemove.*eaten"
     ask Scan AllowRemove=true
@@ -241,12 +245,16 @@ cases_of_interruptions() {
     read -r _ <"$root/run/begun"
     ask Install other=2 LockWait=0s
     fails "a lock that stays held" lock
+    # The tools' messages about a lock change between versions, so Caucus must do without them.
+    quiet=$(echo "$manager" | sed s/apt/dpkg/)
+    printf '#!/bin/sh\nexec /usr/bin/%s "$@" 2>/dev/null\n' "$quiet" | install /dev/stdin "$root/usr/sbin/$quiet"
     said=$root/run/said ask Install other=2 &
     while read -r line; do
         printf '%s\n' "$line"
         case $holder$line in [0-9]*'"waiting: '*) echo >"$root/run/go" && wait "$holder" && holder= ;; esac
     done <"$root/run/said" >"$said"
     succeeds "a lock is waited for"
+    rm "$root/usr/sbin/$quiet"
 
     update slow=3 &
     read -r group <"$root/run/begun"

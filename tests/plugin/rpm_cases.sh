@@ -24,7 +24,13 @@ cases_of_sources() {
     dead_source on
     ask Scan
     rm -r "$root/srv/dead"
-    echo skip_if_unavailable=1 >>"$root/etc/yum.repos.d/dead.repo"
+    ask Scan
+    fails "a source that has died fails the scan" "DeadSource=skip.*dead"
+    if [ "$manager" = dnf ]; then
+        echo skip_if_unavailable=1 >>"$root/etc/yum.repos.d/dead.repo"
+    else # only an installation medium is optional
+        sed -i 's|^baseurl=.*|baseurl=iso:/?iso=/srv/gone.iso|' "$root/etc/yum.repos.d/dead.repo"
+    fi
     ask Scan
     notes "an optional source that has died is named" source ": dead$"
     offers "a source that has died is left out" "$long=1:0.5 grave=2"

@@ -143,7 +143,7 @@ apt Stage --update tb-broken=2.0 --update tb-app=3.0
 apt Install --update tb-broken=2.0 --update tb-app=3.0
 check "a failing script fails its update, with its code and last words" \
     '.[].update | select(.id == "tb-broken=2.0") | .outcome == "Failed" and .error == 3 and
-    (.description | test("^tb-broken: cannot go on \\(installed tb-broken .* exit status 3\\)$")) and
+    (.description | test("^tb-broken: cannot go on \\(.*tb-broken .* exit status 3\\)$")) and
     (.log | test("^checking\ntb-broken: cannot go on$"))'
 check "and no other" '.[].update | select(.id == "tb-app=3.0") | .outcome == "Succeeded"'
 check "which is no failure of the plug-in" "$result == \"ok\""
@@ -253,7 +253,11 @@ check "without a pin the newest" "$ids == [\"tb-app=7.0\"]"
 package main tb-eater 2.0 "Conflicts: tb-gone"
 index main Debian stable
 apt Scan
-check "a removal is refused by name" "$result == \"failed\" and (.[-1].text | test(\"AllowRemove.*tb-gone\"))"
+if has_new_solver; then
+    check "an update that removes a package is kept back" 'any(.[]; .note == "kept" and (.text | test("tb-eater")))'
+else
+    check "a removal is refused by name" "$result == \"failed\" and (.[-1].text | test(\"AllowRemove.*tb-gone\"))"
+fi
 apt Scan Query=tb-app
 check "but not where nothing asks for it" "$ids == [\"tb-app=7.0\"]"
 apt Stage --update tb-eater=2.0

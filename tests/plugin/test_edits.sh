@@ -65,14 +65,26 @@ if [ "$manager" = apt ]; then
     holds "a rollback restores a file of ucf" grep -qx 1-1 "$root/etc/web.conf"
     names "and does not call it edited"
 
+    # Newer versions of ucf take dpkg's --force-confnew for UCF_FORCE_CONFFNEW, which saves no copy.
+    echo mine | tee "$root/etc/web.conf" >"$root/etc/adopted.conf"
+    postinst='UCF_FORCE_CONFFNEW=1 /usr/bin/ucf /usr/share/web/version /etc/web.conf
+        ucf /usr/share/web/version /etc/adopted.conf' build web 3
+    publish
+    for verb in Scan Stage Install; do send $verb 4 "$replace"; done
+    holds "Conffiles=new saves an edit that ucf does not" grep -qx mine "$root/etc/web.conf.ucf-old"
+    holds "and that of a file which is new to ucf" grep -qx mine "$root/etc/adopted.conf.ucf-old"
+    rm "$root"/etc/*.ucf-old
+
     echo conf_force_conffnew=YES >"$root/etc/ucf.conf"
     echo mine >"$root/etc/web.conf"
-    stage 4
-    while_failing cp '*/ucf-edits/*' forward Install 4
+    postinst='DPKG_FORCE= ucf /usr/share/web/version /etc/web.conf' build web 4 # as before ucf 3.0047
+    publish
+    stage 5
+    while_failing cp '*/ucf-edits/*' forward Install 5
     fails "nothing is installed if ucf would replace an edit that cannot be saved" 'cannot save .*/etc/web.conf'
-    while_failing cp '*.ucf-old' forward Install 4
+    while_failing cp '*.ucf-old' forward Install 5
     notes "a copy that cannot be put beside its file is named" edits ucf-edits/etc/web.conf
-    forward Install 4
+    forward Install 5
     names "and the next installation puts it there" edit-replaced:/etc/web.conf.ucf-old
 fi
 [ "$failed" = 0 ]

@@ -10,15 +10,18 @@ make_deb_root "$here/test_old_kernels.sh"
 mkdir -p "$root/boot"
 mount -t tmpfs -o size=18m,mode=755 tmpfs "$root/boot" # four kernels of 4 MiB
 
-# Publishes a kernel in Ubuntu's layout. Its script writes the large files.
+# Publishes a kernel in Ubuntu's layout, or for an odd ABI in that of Debian 14, where linux-binary-RELEASE has the image.
+# Its script writes the large files.
 kernel() { # ABI
     release=6.8.0-$1-generic
     withdraw
     package main "linux-headers-6.8.0-$1" "$1"
+    binary='' image=boot/vmlinuz-$release
+    [ $(($1 % 2)) = 0 ] || binary=linux-binary-$release image=usr/lib/modules/$release/vmlinuz
     postinst="head -c 1M /dev/zero >/boot/vmlinuz-$release; head -c 3M /dev/zero >/boot/initrd.img-$release" \
-        postrm="rm /boot/initrd.img-$release" package main "linux-image-$release" "$1"
-    mkdir "$tree/boot"
-    : >"$tree/boot/vmlinuz-$release"
+        postrm="rm /boot/*-$release" package main "linux-image-$release" "$1" ${binary:+"Depends: $binary"}
+    [ -z "$binary" ] || package main "$binary" "$1"
+    install -D -m 644 /dev/null "$tree/$image"
     dpkg-deb --root-owner-group -Znone -b "$tree" "$root/srv/main" >/dev/null
     package main linux-generic "$1" "Depends: linux-image-$release, linux-headers-6.8.0-$1"
     publish
@@ -47,6 +50,8 @@ notes "the installation names what it has removed" uninstalled 'headers-6.8.0-18
 kernels_are "the running kernel and the one before it have stayed" '19 20 21'
 forward Scan 21
 notes "a later scan of the run repeats that" uninstalled 'image-6.8.0-18-generic'
+backward Scan 21
+refuses "a rollback does not remove the running kernel" 'image-6.8.0-21-generic 21 is the running'
 boot 20
 rollback 21
 succeeds "the last run is rolled back"
@@ -86,6 +91,7 @@ scan
 removes "and the one that boots next" 24
 rm -r "$root/boot/grub"
 packages='"approved":["only planned removals","remove here linux-image-6.8.0-24-generic=24","remove here linux-headers-6.8.0-24=24",
+    "remove there linux-binary-6.8.0-25-generic=25",
     "remove there linux-image-6.8.0-25-generic=25","remove there linux-headers-6.8.0-25=25"]'
 packages=$(echo "$packages" | tr -d '\n')
 scan

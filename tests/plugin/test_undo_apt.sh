@@ -127,7 +127,7 @@ touch "$root/srv/obstacle"
 rollback 35
 holds "a failed downgrade leaves a package half-configured" has stubborn 1-1 half-configured
 rollback 35
-fails "the next attempt names the same cause" "post-installation"
+fails "the next attempt names the same cause" "post-?inst"
 rm "$root/srv/obstacle"
 rollback 35
 succeeds "without the obstacle, it completes the downgrade"

@@ -132,8 +132,8 @@ struct apt_options {
 /* argv of apt-get with what every call has. */
 void apt_get(struct strv *argv, const struct apt_options *options);
 /* Runs it; `ret` gets status, output and errors, even if it cannot be started. `line`
- * (may be NULL) gets standard output instead of `output`. Waits while somebody else holds a lock
- * that the tool does not wait for itself. */
+ * (may be NULL) gets standard output instead of `output`. If it fails while another process holds
+ * a lock of apt or dpkg, waits up to LockWait and runs it again. */
 void apt_call(struct node_tool *ret, const struct strv *argv, const struct apt_options *options,
               void (*line)(void *ctx, const char *line, size_t size), void *ctx);
 
@@ -141,9 +141,8 @@ void apt_call(struct node_tool *ret, const struct strv *argv, const struct apt_o
  * is merely recommended is left out, since those that were wanted are among the words. */
 char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, const char *verb,
                    const struct strv *words, bool exact);
-/* Says who uses dpkg now, if somebody does, since apt-get will wait for that. */
-void apt_tell_lock(void);
-/* NAME=VERSION as words for apt-get: of a + at the end it would take one for itself. */
+/* Adds each NAME=VERSION as an argument of apt-get. A + at the end of a version becomes a pattern,
+ * because some versions of apt would read it as "install". */
 void apt_add_ids(struct strv *argv, const struct strv *ids);
 /* Files that would have to be downloaded, NAME=VERSION; sets sizes. `*ret_in_place`: see
  * apt_parse_uris. NULL, or a sentence. */

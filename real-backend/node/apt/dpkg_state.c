@@ -72,7 +72,7 @@ char *node_packages_unfinished(void)
     } else if (tool.status == 0) {
         why = sentence_about(tool.output);
         why = why != NULL ? why : broken_dependencies();
-    } else if (strstr(tool.errors, "no packages found") == NULL) {
+    } else {
         CAU_OWNED char *words = plugin_words(tool.errors, strlen(tool.errors), ERROR_MAX, true);
         why = xasprintf("cannot determine whether dpkg has unfinished packages: %s", words);
     }

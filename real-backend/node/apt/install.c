@@ -83,6 +83,11 @@ static void repair(struct apt_work *work)
     STRV argv = {0};
     NODE_TOOL run = {0};
     plugin_say_progress("dpkg was interrupted: completing its unfinished work");
+    if (work->options->conffiles_new) {
+        CAU_OWNED char *path = ucf_build_path();
+        strv_add(&argv, "env");
+        strv_addf(&argv, "PATH=%s", path);
+    }
     strv_add(&argv, "dpkg");
     add_conffiles(&argv, work->options, "");
     strv_split(&argv, "--configure -a", " ");
@@ -124,6 +129,10 @@ static void run_install(struct apt_work *work, const struct strv *ids, const cha
     NODE_TOOL run = {0};
     apt_work_command(&argv, work->options, how, again);
     add_conffiles(&argv, work->options, "-oDpkg::Options::=");
+    if (work->options->conffiles_new) {
+        CAU_OWNED char *path = ucf_build_path();
+        strv_addf(&argv, "-oDPkg::Path=%s", path);
+    }
     /* new packages are only what others need: apt may remove them later, old kernels above all */
     strv_split(&argv, "-oAPT::Get::Mark-Auto=true install", " ");
     apt_add_ids(&argv, ids);
@@ -151,7 +160,6 @@ static void install_all(struct apt_work *work)
     const char *how;
     bool again;
     pkg_be_patient();
-    apt_tell_lock();
     const char *run = work->request->run;
     edits_begin(run, apt_list_conffiles);
     if (!pkg_keep_first(&work->why, agent_copies_keep(run, run, "deb")) ||

@@ -77,6 +77,16 @@ bool apt_list_files(const struct apt_package *package, struct strv *ret)
     return text != NULL;
 }
 
+bool apt_list_kernel_files(const struct apt_package *package, struct strv *ret)
+{
+    const char *release = skip_prefix(package->name, "linux-image-");
+    CAU_OWNED char *image = xasprintf("/usr/lib/modules/%s/vmlinuz", wire_text(release));
+    if (release != NULL && !is_absent(image)) {
+        strv_addf(ret, "/boot/vmlinuz-%s", release);
+    }
+    return apt_list_files(package, ret);
+}
+
 static bool read_inventory(const char *deb, enum kind kind, struct strv *ret)
 {
     CAU_OWNED char *path = xasprintf("%s.files", deb), *text = cau_read_path(path, LIST_MAX, NULL);

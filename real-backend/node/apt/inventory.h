@@ -17,6 +17,11 @@ char *apt_split_conffile(char *row, bool *ret_current);
 /* Adds the paths that dpkg has for a package. Returns false if it cannot read them. */
 bool apt_list_files(const struct apt_package *package, struct strv *ret);
 
+/* The same, plus the image that linux-image-RELEASE copies to /boot without listing it. Since
+ * Debian 13's backports, the original is in /usr/lib/modules, and belongs to linux-binary-RELEASE.
+ */
+bool apt_list_kernel_files(const struct apt_package *package, struct strv *ret);
+
 /* Adds the files that ucf manages, and the conffiles except those that dpkg has only unpacked. */
 void apt_list_conffiles(struct strv *ret);
 

@@ -82,7 +82,7 @@ static void list_releases(const struct apt_state *state, struct strv *ret)
     for (uint32_t i = 0; i < state->count; i++) {
         STRV files = {0};
         if (apt_is_kernel(state->list[i].name) && apt_is_present(&state->list[i])) {
-            apt_list_files(&state->list[i], &files);
+            apt_list_kernel_files(&state->list[i], &files);
         }
         for (uint32_t k = 0; k < files.count; k++) {
             const char *release =

@@ -10,7 +10,6 @@ static void download(struct apt_work *work, const struct strv *ids, bool again,
     NODE_TOOL run = {0};
     CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
     bool in_place;
-    apt_tell_lock();
     apt_work_command(&argv, work->options, "--download-only", again);
     if (apt_interrupted(&work->state)) {
         strv_add(&argv, "-oDebug::NoLocking=1"); /* else apt-get wants it repaired first */

@@ -7,17 +7,18 @@
 #include "core/util/file.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/apt/ucf.h"
+#include "real-backend/node/apt/work.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/proxy.h"
 
 #include <ctype.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
+#define DPKG_FATAL    2 /* dpkg could not start its work; 1 means that a package has failed */
 #define LOCK_RETRY_MS 500
 #define QUERY_MS      300000 /* a tool that only looks takes milliseconds; it may wait for a disk */
 #define END_GRACE_MS  1500   /* between SIGTERM and SIGKILL, when a CANCEL is enforced */
@@ -54,43 +55,45 @@ static void run_once(struct node_tool *ret, const struct strv *argv, bool conffi
     }
 }
 
-/* Locks that apt-get and dpkg give up at once. */
-static bool is_locked(const struct node_tool *run)
+static char *find_lock_holder(void)
 {
-    return run->status != 0 && (strstr(run->errors, "Could not get lock ") != NULL ||
-                                strstr(run->errors, "lock was locked by another process") != NULL);
+    static const char *const paths[] = {"/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock",
+                                        "/var/cache/apt/archives/lock", "/var/lib/apt/lists/lock",
+                                        NULL};
+    return pkg_find_lock_holder(paths);
 }
 
+/* Returns true once the locks are free, and false at the deadline or after a cancellation. */
+static bool wait_for_locks(cau_msec until)
+{
+    while (clock_monotonic_ms() < until && !node_canceled() && !pkg_asked_to_end()) {
+        CAU_OWNED char *holder = find_lock_holder();
+        if (holder == NULL) {
+            return true;
+        }
+        poll(NULL, 0, LOCK_RETRY_MS);
+    }
+    return false;
+}
+
+/* The locks are also tested before the call, since their holder may end just after the tool. */
 void apt_call(struct node_tool *ret, const struct strv *argv, const struct apt_options *options,
               void (*line)(void *ctx, const char *line, size_t size), void *ctx)
 {
     cau_msec until = clock_monotonic_ms() + options->common.lock_wait_ms;
-    bool told = false;
     for (;;) {
+        CAU_OWNED char *holder = find_lock_holder();
         run_once(ret, argv, options->conffiles_new, 0, line, ctx);
-        if (!is_locked(ret) || node_canceled() || clock_monotonic_ms() + LOCK_RETRY_MS > until) {
+        holder = holder != NULL ? holder : find_lock_holder();
+        if (holder == NULL || (ret->status != APT_FAILED && ret->status != DPKG_FATAL) ||
+            clock_monotonic_ms() >= until) {
             return;
         }
-        if (!told) {
-            CAU_OWNED char *why = apt_parse_error(ret->errors); /* names who holds it */
-            plugin_say_note("lock", "waiting: %s", wire_text(why));
-            told = true;
+        plugin_say_note("lock", "waiting: %s", holder);
+        if (!wait_for_locks(until)) {
+            return;
         }
         node_tool_done(ret);
-        poll(NULL, 0, LOCK_RETRY_MS);
-    }
-}
-
-/* apt-get waits for dpkg's lock by itself, without a word to us. */
-void apt_tell_lock(void)
-{
-    struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
-    NODE_FD fd = open("/var/lib/dpkg/lock-frontend", O_RDWR | O_CLOEXEC);
-    if (fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK) {
-        CAU_OWNED char *path = xasprintf("/proc/%d/comm", (int)lock.l_pid);
-        CAU_OWNED char *name = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
-        plugin_say_note("lock", "waiting: dpkg is in use by process %d (%.*s)", (int)lock.l_pid,
-                        (int)strcspn(wire_text(name), "\n"), wire_text(name));
     }
 }
 
@@ -100,9 +103,13 @@ void apt_get(struct strv *argv, const struct apt_options *options)
      * removes unneeded packages, because apt knows nothing of rollbacks and trial boots. */
     strv_split(argv,
                "apt-get -y -o Dpkg::Use-Pty=0 -o APT::Get::AutomaticRemove=false "
-               "-o APT::Get::Always-Include-Phased-Updates=true -o",
+               "-o APT::Get::Always-Include-Phased-Updates=true -o DPkg::Lock::Timeout=0",
                " ");
-    strv_addf(argv, "DPkg::Lock::Timeout=%lld", (long long)options->common.lock_wait_ms / 1000);
+    if (options->common.allow_remove) {
+        /* The default solver since apt 3.1 keeps an update back rather than remove a manually
+         * installed package, even with APT::Solver::RemoveManual. */
+        strv_add(argv, "-oAPT::Solver=internal");
+    }
     if (options->release != NULL) {
         strv_split(argv, options->release->options, " ");
     }
@@ -136,7 +143,8 @@ void apt_add_ids(struct strv *argv, const struct strv *ids)
 {
     for (uint32_t i = 0; ids != NULL && i < ids->count; i++) {
         const char *id = ids->list[i];
-        strv_addf(argv, "%s%s", id, id[strlen(id) - 1] == '+' ? "+" : "");
+        bool has_plus = ends_with(id, "+") && strchr(id, '=') != NULL;
+        strv_addf(argv, "%.*s%s", (int)strlen(id) - has_plus, id, has_plus ? "[+]" : "");
     }
 }
 
@@ -230,7 +238,7 @@ char *apt_state_read(struct apt_state *ret)
     ask(&run, (const char *const[]){"dpkg-query", "-W", "-f", APT_QUERY_FORMAT, NULL});
     if (run.status == 0 && native.status == 0) {
         apt_parse_state(ret, run.output, native.output);
-    } else if (strstr(run.errors, "no packages found") == NULL || native.status != 0) {
+    } else {
         why = apt_sentence("dpkg-query", native.status != 0 ? &native : &run);
     }
     return why;

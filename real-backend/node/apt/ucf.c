@@ -5,12 +5,14 @@
 #include "real-backend/node/apt/apt.h"
 
 #include <errno.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define HASHES     "/var/lib/ucf/hashfile" /* "MD5  PATH", with the sum of the package's version */
 #define MD5_LENGTH 32
 #define ANSWERS    NODE_STATE "/ucf-answers"
 #define COPIES     NODE_STATE "/ucf-edits" /* followed by each file's path */
+#define WRAPPERS   NODE_STATE "/ucf-bin"
 #define QUERY_MS   60000
 
 /* ucf resets its question before asking, so the default is the answer. */
@@ -24,6 +26,28 @@ char *ucf_build_override(void)
     CAU_OWNED char *path = node_path(ANSWERS);
     return xasprintf("DEBCONF_DB_OVERRIDE=File{%s accept_name:^ucf/changeprompt backup:false}",
                      path);
+}
+
+/* After the wrapper comes the default of apt's DPkg::Path. */
+char *ucf_build_path(void)
+{
+    return node_path(WRAPPERS ":/usr/sbin:/usr/bin:/sbin:/bin");
+}
+
+/* Writes the answers and the wrapper for Conffiles=new. Returns 0 or -errno. */
+static int write_overrides(void)
+{
+    static const char answers[] =
+        INSTALL_NEW("ucf/changeprompt") INSTALL_NEW("ucf/changeprompt_threeway");
+    static const char script[] = "#!/bin/sh\nunset DPKG_FORCE\nexec /usr/bin/ucf \"$@\"\n";
+    int rc = node_write(ANSWERS, answers);
+    if (rc < 0 || access("/usr/bin/ucf", X_OK) != 0) { /* scripts test whether ucf is in PATH */
+        node_unlink(WRAPPERS "/ucf");
+        return rc;
+    }
+    CAU_OWNED char *wrapper = node_path(WRAPPERS "/ucf");
+    rc = node_write(WRAPPERS "/ucf", script);
+    return rc < 0 || chmod(wrapper, 0700) == 0 ? rc : -errno;
 }
 
 static void read_hashes(struct strv *ret)
@@ -87,12 +111,12 @@ static bool node_forces_new_files(void)
     return value == NULL || *value != '\0';
 }
 
-static char *save_edits(void)
+static char *save_edits(bool conffiles_new)
 {
     STRV hashes = {0};
     char *why = NULL;
     read_hashes(&hashes);
-    if (hashes.count == 0 || !node_forces_new_files()) {
+    if (hashes.count == 0 || !(conffiles_new || node_forces_new_files())) {
         return NULL;
     }
     for (uint32_t i = 0; why == NULL && i < hashes.count; i++) {
@@ -123,14 +147,12 @@ static char *place_replaced_edits(void)
 
 char *ucf_prepare(bool conffiles_new)
 {
-    static const char answers[] =
-        INSTALL_NEW("ucf/changeprompt") INSTALL_NEW("ucf/changeprompt_threeway");
-    int rc = conffiles_new ? node_write(ANSWERS, answers) : 0;
+    int rc = conffiles_new ? write_overrides() : 0;
     if (rc < 0) {
-        return xasprintf("cannot write " ANSWERS ": %s", strerror(-rc));
+        return xasprintf("cannot write the settings for ucf in " NODE_STATE ": %s", strerror(-rc));
     }
     char *why = place_replaced_edits();
-    return why != NULL ? why : save_edits();
+    return why != NULL ? why : save_edits(conffiles_new);
 }
 
 void ucf_finish(void)

@@ -5,7 +5,11 @@
  * asks its question through debconf. The default answer keeps the edit. For Conffiles=new, an
  * extra debconf database answers "install the package's version", and ucf saves FILE.ucf-old.
  *
- * A node may force new files itself, in /etc/ucf.conf. Only then do we save the edits. */
+ * Since 3.0047, ucf reads dpkg's --force-confnew from DPKG_FORCE, and then neither asks nor saves.
+ * So for Conffiles=new, a wrapper in the scripts' PATH removes that variable.
+ *
+ * A script may bypass the wrapper, and a node may force new files itself, in /etc/ucf.conf. For
+ * these cases we save the edits too, but only those of files that ucf already manages. */
 #ifndef NODE_APT_UCF_H
 #define NODE_APT_UCF_H
 
@@ -15,6 +19,9 @@
 
 /* Returns the environment variable for Conffiles=new, as a malloc'd NAME=VALUE. */
 char *ucf_build_override(void);
+
+/* Returns the search path of maintainer scripts for Conffiles=new, malloc'd. */
+char *ucf_build_path(void);
 
 /* Adds the paths of the files that ucf manages. */
 void ucf_list_files(struct strv *ret);

@@ -375,7 +375,6 @@ static char *reinstall_incomplete(const struct apt_work *work, const struct undo
 static char *apply(void *context, const struct undo_plan *plan, bool *ret_restart)
 {
     const struct apt_work *work = context;
-    apt_tell_lock();
     char *failure = ucf_prepare(false);
     if (failure != NULL) {
         return failure;
@@ -412,7 +411,7 @@ static bool wants_restart(void *context, const char *name)
 static char *list_kernel_files(void *context, const struct undo_package *new, struct strv *ret)
 {
     const struct apt_work *work = context;
-    bool listed = apt_list_files(apt_state_find(&work->state, new->name), ret);
+    bool listed = apt_list_kernel_files(apt_state_find(&work->state, new->name), ret);
     return listed || !apt_is_kernel(new->name) ? NULL : xstrdup("dpkg has no list of its files");
 }
 

@@ -143,6 +143,12 @@ bool pkg_replaces_stack(const char *name, const char *old);
 
 #define PKG_NOT_STAGED "%s reported success, but not all packages are downloaded"
 
+/* ---- locks (lock.c) ---- */
+
+/* Returns a malloc'd message that names the process holding one of these lock files, or NULL if all
+ * are free. `paths` ends with NULL. */
+char *pkg_find_lock_holder(const char *const *paths);
+
 /* ---- a CANCEL during an installation (patience.c) ---- */
 
 /* From now on a CANCEL reaches the running tool only after nearly ten minutes. */

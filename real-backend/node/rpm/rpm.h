@@ -199,9 +199,10 @@ struct rpm_restore {
 
 struct rpm_manager {
     const char *name;
-    int locked;           /* its exit code when somebody else has its lock */
-    const char *progress; /* a pattern for the lines that say which package it is at */
-    const char *indexes;  /* a pattern for the repositories' repomd.xml */
+    int locked;                 /* its exit code when somebody else has its lock */
+    const char *progress;       /* a pattern for the lines that say which package it is at */
+    uint32_t steps_before_lock; /* how many of them it prints before it needs rpm's lock */
+    const char *indexes;        /* a pattern for the repositories' repomd.xml */
     /* Fetches the repositories' indexes; sets `dead` and `alive`. */
     bool (*refresh)(struct rpm_task *task);
     /* A dry run of the batch; without one, of all updates. */

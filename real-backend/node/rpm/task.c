@@ -26,7 +26,8 @@ const struct plugin_argument rpm_arguments[] = {
     {"Require", NULL, PKG_REQUIRE, false},
     {"Exclude", "", PKG_EXCLUDE, false},
     {"DeadSource", "auto",
-     "skip, fail, or auto (as the node is configured): if one repository cannot be read", false},
+     "skip, fail, or auto (skip only optional ones and media): if a repository cannot be read",
+     false},
     {"LockWait", PKG_LOCK_WAIT, "how long to wait while another program installs packages", false},
     {"AllowRemove", "false", "true: updates may remove packages", false},
     {"NeedRestart", "true", "true: ask the package manager whether the node must restart", false},
@@ -68,23 +69,35 @@ static void run_once(struct rpm_task *task, const struct strv *argv)
                         : xasprintf("%s cannot be started: %s", argv->list[0], strerror(-rc)));
 }
 
-static bool is_locked(const struct rpm_task *task, const char *program)
+static bool is_rpm_locked(void)
 {
-    static const char by_rpm[] = "can't create transaction lock";
-    if (task->status == task->manager->locked && strcmp(program, task->manager->name) == 0) {
+    static const char *const paths[] = {"/var/lib/rpm/.rpm.lock", "/usr/lib/sysimage/rpm/.rpm.lock",
+                                        NULL};
+    CAU_OWNED char *holder = pkg_find_lock_holder(paths);
+    return holder != NULL;
+}
+
+/* Returns whether the last tool has failed because of a lock. dnf and zypper have an exit code for
+ * their own lock. rpm's lock gives a general error, so its file decides. */
+static bool failed_on_lock(const struct rpm_task *task, const struct strv *argv, bool was_locked)
+{
+    if (task->status == task->manager->locked && streq(argv->list[0], task->manager->name)) {
         return true;
     }
+    /* Codes from 100 are information or signals, and every dry run of dnf exits with 1. */
+    bool failed = task->status > 0 && task->status < 100 && !strv_contains(argv, "--assumeno");
     /* zypper takes rpm's lock anew for each package: what it has done so far must be reported */
-    return task->status != 0 && task->steps <= 1 &&
-           (strstr(task->errors, by_rpm) != NULL || strstr(task->output.data, by_rpm) != NULL);
+    return failed && task->steps <= task->manager->steps_before_lock &&
+           (was_locked || is_rpm_locked());
 }
 
 void rpm_call(struct rpm_task *task, const struct strv *argv)
 {
     cau_msec until = clock_monotonic_ms() + task->options.lock_wait_ms;
     for (bool told = false;; told = true) {
+        bool was_locked = is_rpm_locked(); /* the holder may end just after the tool */
         run_once(task, argv);
-        if (!is_locked(task, argv->list[0]) || clock_monotonic_ms() >= until) {
+        if (!failed_on_lock(task, argv, was_locked) || clock_monotonic_ms() >= until) {
             return;
         }
         if (!told) {

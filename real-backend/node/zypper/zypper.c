@@ -13,6 +13,7 @@
 
 /* Exit codes, see zypper(8). */
 enum {
+    LIBZYPP_ERROR = 4,
     NO_REPOSITORIES = 6,
     LOCKED = 7,
     REBOOT_NEEDED = 102,
@@ -203,12 +204,6 @@ static void read_conflicts(struct rpm_list *ret, const char *text, const struct 
 
 /* ---- the package manager ---- */
 
-static bool is_skipped(const char *errors, const char *repository)
-{
-    CAU_OWNED char *words = xasprintf("Skipping repository '%s'", repository);
-    return strstr(errors, words) != NULL;
-}
-
 /* Services add and move repositories. Not `refresh --services`, which refreshes no repository once
  * a service has failed. */
 static bool refresh_services(struct rpm_task *task)
@@ -230,6 +225,49 @@ static bool refresh_services(struct rpm_task *task)
     return true;
 }
 
+/* Returns whether a <repo> is on a disc, an image or a USB drive. SUSE's installer leaves it
+ * enabled, although the medium is usually gone. */
+static bool is_installation_medium(const char *at)
+{
+    static const char *const patterns[] = {"cd:*", "dvd:*", "hd:*", "iso:*"};
+    const char *end = strstr(at, "</repo>");
+    return node_xml_next(&at, "<url>") && end != NULL && at < end &&
+           pkg_fits_one(patterns, ARRAY_SIZE(patterns), at);
+}
+
+/* Refreshes each repository by itself, so that the exit code says which ones cannot be read. */
+static bool find_dead_repositories(struct rpm_task *task)
+{
+    STRV required = {0};
+    call(task, "--no-refresh --xmlout repos", NULL);
+    if (!succeeded(task, "zypper repos")) {
+        return false;
+    }
+    CAU_OWNED char *list = xstrdup(task->output.data);
+    for (const char *at = list; node_xml_next(&at, "<repo ");) {
+        if (!node_xml_attribute_is(at, "enabled", "1")) {
+            continue;
+        }
+        CAU_OWNED char *alias = node_xml_attribute(at, "alias");
+        STRV more = {0};
+        strv_add(&more, alias);
+        call(task, "refresh --repo", &more);
+        bool is_dead = task->status == LIBZYPP_ERROR;
+        if (!is_dead && !succeeded(task, "zypper refresh")) {
+            return false;
+        }
+        strv_add(is_dead ? &task->dead : &task->alive, alias);
+        if (is_dead && task->dead_source == RPM_DEAD_AS_CONFIGURED && !is_installation_medium(at)) {
+            strv_add(&required, alias);
+        }
+    }
+    CAU_OWNED char *names = pkg_name_some(&required);
+    return required.count == 0 ||
+           rpm_check(task, xasprintf("these repositories cannot be read (DeadSource=skip leaves "
+                                     "them out): %s",
+                                     names));
+}
+
 static bool refresh(struct rpm_task *task)
 {
     if (!refresh_services(task)) {
@@ -241,21 +279,11 @@ static bool refresh(struct rpm_task *task)
                         "no repository is enabled (check the node's subscription and "
                         "`zypper repos`)");
     }
-    if (strstr(task->errors, "Skipping repository '") == NULL) {
+    if (task->status != LIBZYPP_ERROR) {
         return succeeded(task, "zypper refresh");
     }
-    CAU_OWNED char *errors = xstrdup(task->errors);
-    plugin_say_note("refresh", "%s", errors);
-    call(task, "--no-refresh --xmlout repos", NULL);
-    for (const char *at = task->output.data; node_xml_next(&at, "<repo ");) {
-        CAU_OWNED char *alias = node_xml_attribute(at, "alias"),
-                       *name = node_xml_attribute(at, "name");
-        bool dead = is_skipped(errors, name) || is_skipped(errors, alias);
-        if (node_xml_attribute_is(at, "enabled", "1")) {
-            strv_add(dead ? &task->dead : &task->alive, alias);
-        }
-    }
-    return succeeded(task, "zypper repos");
+    plugin_say_note("refresh", "%s", task->errors);
+    return find_dead_repositories(task);
 }
 
 static bool dry_run(struct rpm_task *task, const struct rpm_batch *batch)
@@ -599,6 +627,7 @@ const struct rpm_manager zypper_manager = {
     .locked = LOCKED,
     .progress = "(*/*) Installing: *",
     .indexes = "/var/cache/zypp/raw/*/repodata/repomd.xml",
+    .steps_before_lock = 1,
     .refresh = refresh,
     .plan = plan,
     .newer = newer,
