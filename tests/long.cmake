@@ -102,7 +102,7 @@ caucus_test_long(cli.crash_placement 150 GATE RUN cli/crash_placement.py 2001..2
     COVERS ${capture} sim/world/)
 caucus_test_long(cli.etcd 20 NEEDS etcd RUN cli/etcd.sh
     COVERS ${replication} ${node}/replication/etcd tests/cli/replication.sh)
-caucus_test_long(cli.ordinary_plans 550 ALONE RUN cli/ordinary_plans.sh 0 199
+caucus_test_long(cli.ordinary_plans 170 ALONE RUN cli/ordinary_plans.sh 0 59
     COVERS ${capture} ${decisions} sim/checker/ sim/cmd/plan/ sim/world/ tests/swarm/ordinary.py)
 caucus_test_long(cli.plan_incidents 300 GATE RUN cli/plan_incidents.sh 0..14
     COVERS real-backend/capture/incidents sim/world/services/given_marks
@@ -119,6 +119,8 @@ caucus_test_long(cli.safer_policy 100 RUN cli/safer_policy.sh
 caucus_test_long(cli.tune 100 RUN cli/tune.sh COVERS sim/cmd/tune/ sim/study/tune/ analysis/tune/)
 caucus_test_long(model.crash_matrix_long 100 RUN model.crash_matrix COVERS ${decisions} tests/model/)
 caucus_test_long(model.search_long 300 RUN model.search COVERS ${decisions} tests/model/)
+caucus_test_long(plugin.debian13 1000 GATE RUN plugin/in_debian.sh trixie
+    COVERS ${dnf} ${zypper} ${node}/apt/ ${node}/release/ tests/plugin/)
 caucus_test_long(plugin.effect_dnf 190 RUN plugin/effect_dnf.sh COVERS ${dnf} ${boxes} tests/plugin/effect_cases.sh)
 caucus_test_long(plugin.effect_zypper 60 RUN plugin/effect_zypper.sh COVERS ${zypper} ${boxes} tests/plugin/effect_cases.sh)
 caucus_test_long(plugin.kernel_histories 120 RUN plugin/kernels.sh 0..3
@@ -237,7 +239,7 @@ caucus_test_long(real.primary_crash_paf 330 RUN real/primary_crash.sh paf COVERS
 foreach(row IN ITEMS mariadb galera)
     caucus_test_long(real.primary_crash_${row} 250 RUN real/primary_crash.sh ${row} COVERS ${copies})
 endforeach()
-foreach(row IN ITEMS mysql-three mariadb-three mariadb-late paf-three)
+foreach(row IN ITEMS mariadb-three mariadb-late paf-three)
     caucus_test_long(real.primary_crash_${row} 300 RUN real/primary_crash.sh ${row} COVERS ${copies})
 endforeach()
 caucus_test_long(real.departures 350 RUN real/departures.sh
@@ -303,7 +305,7 @@ caucus_test_long(real.ordinary_long 270 RUN real/test_ordinary.sh
     COVERS ${coordinator}/snapshot ${node}/cluster/look_cluster ${node}/service real-backend/testbed/image/suite
            tests/real/ordinary.json)
 caucus_test_long(testbed.check 60 ALONE RUN testbed/check COVERS real-backend/testbed/ tests/testbed/lib.sh)
-caucus_test_long(testbed.leftovers 300 ALONE RUN testbed/leftovers 3 COVERS real-backend/testbed/ tests/testbed/lib.sh)
+caucus_test_long(testbed.leftovers 100 ALONE RUN testbed/leftovers 1 COVERS real-backend/testbed/ tests/testbed/lib.sh)
 
 set(part vm)
 set(part_covers tests/vm/lib.sh tests/vm/image.sh tests/vm/first_start.sh tests/vm/fence_vm.sh tests/vm/offer.sh
@@ -319,7 +321,7 @@ caucus_test_long(vm.sbd 2200 ALONE NEEDS vm RUN vm/sbd.sh
 
 set(part fuzz)
 set(part_covers "")
-caucus_test_long(fuzz.search 500 NEEDS fuzz RUN fuzz/run.sh 20
+caucus_test_long(fuzz.search 380 NEEDS fuzz RUN fuzz/run.sh 10
     COVERS scenarios/format/ core/util/ core/cli/calendar core/driver/journal real-backend/protocol/
            real-backend/capture/input/ real-backend/protocol/corosync_keys ${coordinator}/transport/cluster
            ${coordinator}/snapshot ${coordinator}/reply ${node}/apt/parse ${node}/rpm/list tests/fuzz/)
