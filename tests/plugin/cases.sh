@@ -247,7 +247,13 @@ cases_of_interruptions() {
     fails "a lock that stays held" lock
     # The tools' messages about a lock change between versions, so Caucus must do without them.
     quiet=$(echo "$manager" | sed s/apt/dpkg/)
-    printf '#!/bin/sh\nexec /usr/bin/%s "$@" 2>/dev/null\n' "$quiet" | install /dev/stdin "$root/usr/sbin/$quiet"
+    install /dev/stdin "$root/usr/sbin/$quiet" <<END
+#!/bin/sh
+/usr/bin/$quiet "\$@" 2>/run/errors
+status=\$?
+grep -v lock /run/errors >&2
+exit \$status
+END
     said=$root/run/said ask Install other=2 &
     while read -r line; do
         printf '%s\n' "$line"

@@ -10,8 +10,8 @@ make_deb_root "$here/test_apt_preferences.sh"
 pin() { printf 'Package: %s\nPin: %s\nPin-Priority: %s\n\n' "$@"; }
 
 given editor driver ahead frozen
-package vendor driver 1-1
 package vendor ahead 3-1
+cp "$root"/srv/main/driver_1-1_all.deb "$root/srv/vendor" # for apt 3, another build would be another version
 for each in driver ahead frozen library; do fix=yes build $each 2; done
 fix=yes needs='library (= 2-1)' build editor 2
 needs='library (= 3-1)' build editor 3
