@@ -252,12 +252,17 @@ cases_of_interruptions() {
 /usr/bin/$quiet "\$@" 2>/run/errors
 status=\$?
 grep -v lock /run/errors >&2
+[ \$status = 0 ] || : >/run/failed
 exit \$status
 END
     said=$root/run/said ask Install other=2 &
     while read -r line; do
         printf '%s\n' "$line"
-        case $holder$line in [0-9]*'"waiting: '*) echo >"$root/run/go" && wait "$holder" && holder= ;; esac
+        case $holder$line in [0-9]*'"waiting: '*)
+            until [ -e "$root/run/failed" ]; do sleep 0.1; done
+            echo >"$root/run/go" && wait "$holder" && holder=
+            ;;
+        esac
     done <"$root/run/said" >"$said"
     succeeds "a lock is waited for"
     rm "$root/usr/sbin/$quiet"

@@ -105,7 +105,7 @@ void apt_get(struct strv *argv, const struct apt_options *options)
                "apt-get -y -o Dpkg::Use-Pty=0 -o APT::Get::AutomaticRemove=false "
                "-o APT::Get::Always-Include-Phased-Updates=true -o DPkg::Lock::Timeout=0",
                " ");
-    if (options->common.allow_remove) {
+    if (options->common.allow_remove || options->release != NULL) {
         /* The default solver since apt 3.1 keeps an update back rather than remove a manually
          * installed package, even with APT::Solver::RemoveManual. */
         strv_add(argv, "-oAPT::Solver=internal");
