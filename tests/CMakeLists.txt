@@ -205,9 +205,9 @@ foreach(entry IN ITEMS
         cli.ordinary_plans_short=20 cli.outside_changes=30 cli.own_policy=20 cli.plan_drift_short=20 cli.plan_run=100
         cli.question=25 cli.reach_verdicts_short=10 cli.remove=30 cli.remove_refusals=20 cli.replication=20
         cli.replication_local=10 cli.restored_cib=30 cli.resume_startup=20 cli.role_schedule=30
-        cli.rollback_lost_record=10 cli.rollback_partial=20 cli.shared_cib=20 cli.side_effects=30 cli.stop_waiting=10
-        cli.wrong_inputs=10 golden.engines=20 golden.seeds=20 manual.real_output=20 plugin.apt=60 plugin.audit_apt=10
-        plugin.audit_dnf=40 plugin.cases_apt=10 plugin.default_layouts=20 plugin.edits=50 plugin.effect_apt=20
+        cli.rollback_lost_record=10 cli.rollback_partial=20 cli.selection=20 cli.shared_cib=20 cli.side_effects=30 cli.stop_waiting=10
+        cli.wrong_inputs=10 golden.engines=20 golden.seeds=20 manual.real_output=20 plugin.apt=60 plugin.audit_apt=20
+        plugin.audit_dnf=90 plugin.cases_apt=10 plugin.default_layouts=20 plugin.edits=50 plugin.effect_apt=20
         plugin.full_boot=20 plugin.like_apt_autoremove=20 plugin.like_apt_upgrade=30 plugin.old_kernels=30
         plugin.undo_apt=40 plugin.withholding_apt=10 real.cluster=350 real.crowded_short=20 real.ordinary=100
         real.verdicts=10 released.interrupted_run=30 released.resting_role=60 released.waiting_run=10

@@ -34,6 +34,11 @@ static bool is_name(const char *text, size_t size, const char *bytes)
            *text != '^';
 }
 
+bool cau_is_advisory_id(const char *text)
+{
+    return is_name(text, strlen(text), NAME_BYTES);
+}
+
 char *cau_check_cve(const char *text)
 {
     CAU_OWNED char *number = xasprintf("CVE%s", strncasecmp(text, "CVE", 3) == 0 ? text + 3 : "");
@@ -44,7 +49,7 @@ char *cau_check_cve(const char *text)
 
 char *cau_check_advisory(const char *text)
 {
-    return cau_advisory_is_path(text) || is_name(text, strlen(text), NAME_BYTES)
+    return cau_advisory_is_path(text) || cau_is_advisory_id(text)
                ? NULL
                : xasprintf("expected an id without a pattern, or an OSV file, got %.80s", text);
 }

@@ -15,6 +15,9 @@ size_t cau_cve_length(const char *text);
 /* Does the value of --advisory name a file or a directory, rather than an id? */
 bool cau_advisory_is_path(const char *text);
 
+/* Does the text have only the characters of an id? */
+bool cau_is_advisory_id(const char *text);
+
 /* These check one value of --cve, --advisory or --package. They return NULL, or a malloc'd message.
  */
 char *cau_check_cve(const char *text);

@@ -131,19 +131,23 @@ static char *with_options(const struct cau_options *options, const struct captur
 }
 
 /* The scenario of a run with these options that begins now. `subject` has the cluster and its CIB;
- * `plugin` is the one to ask if the options name none. */
-static char *describe(const struct cau_options *options, const char *plugin,
-                      struct capture_subject subject, struct cau_text *notes, char **reterr_why)
+ * `plugin` is the one to ask if the options name none; for `selected`, see audit/selection.h. */
+static char *describe(const struct cau_options *options, const struct cau_table *selected,
+                      const char *plugin, struct capture_subject subject, struct cau_text *notes,
+                      char **reterr_why)
 {
     struct wire_request scans[CAU_PLUGINS_MAX] = {0};
+    CAU_AT_END(cau_options_done) struct cau_options scanned;
+    cau_options_copy(&scanned, options);
+    selection_apply(&scanned, selected);
     subject.options = options;
     subject.scans = scans;
     subject.scan_count = options->plugin_name_count > 0 ? options->plugin_name_count : 1;
     for (uint32_t i = 0; i < subject.scan_count; i++) {
         scans[i].verb = WIRE_SCAN;
         scans[i].plugin = i < options->plugin_name_count ? options->plugin_names[i] : plugin;
-        if (i < options->plugin_argument_count) {
-            scans[i].arguments = run_arguments(options, i, &scans[i].argument_count);
+        if (i < scanned.plugin_argument_count) {
+            scans[i].arguments = run_arguments(&scanned, i, &scans[i].argument_count);
         }
         scans[i].name = subject.programs != NULL ? PLUGIN_NOTE_PROGRAM : NULL;
         scans[i].skip_checks = options->skip_update_checks;
@@ -190,21 +194,16 @@ static cJSON *select_offers(const cJSON *offers, const struct snapshot *snapshot
     return selected;
 }
 
-/* `selected` has the arguments of audit/selection.h. */
-static void capture(struct run_captured *ret, const struct cau_options *given,
+static void capture(struct run_captured *ret, const struct cau_options *options,
                     const struct cau_table *selected, const char *plugin,
                     struct capture_subject subject, struct cau_text *notes)
 {
-    CAU_AT_END(cau_options_done) struct cau_options copy;
-    cau_options_copy(&copy, given);
-    selection_apply(&copy, selected);
-    const struct cau_options *options = &copy;
     const struct snapshot *snapshot = &subject.answer->snapshot;
     CAU_OWNED char **failures = xcalloc(snapshot->node_count, sizeof *failures);
     JSON_OWNED *offers = xcheck(cJSON_CreateArray());
     subject.scan_failures = failures;
     subject.offers = offers;
-    ret->scenario = describe(options, plugin, subject, notes, &ret->why);
+    ret->scenario = describe(options, selected, plugin, subject, notes, &ret->why);
     ret->notes = xstrdup(notes->data);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         if (failures[i] != NULL && run_takes_part(&snapshot->nodes[i], options)) {

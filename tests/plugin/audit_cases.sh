@@ -145,6 +145,8 @@ cases_of_selection() {
     audit --advisory /srv/osv/SA-1.json libssl Fixed
     check "by the record, in that run" ".[0].Clusters[0].Nodes[0].Packages[0] |
         [.Evidence, .Changes[].RunId] == [\"SA-1\", \"$run_id\"]"
+    check "whose report names the fix" '.[0].Clusters[0].Nodes[0].Packages[0].Changes[0] |
+        [.Advisories, .Cves] == [["SA-1"], ["CVE-2026-2001"]]'
     source=ssl build libssl 3
     publish
     selects '' --advisory /srv/osv/SA-1.json

@@ -382,6 +382,8 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
             ? xasprintf("new on this node, from %s", change->origins)
             : xasprintf("%s; now %s, from %s", package == NULL ? change->name : package->summary,
                         change->old, change->origins);
+    CAU_OWNED char *advisories = pkg_join_advisories(scan->request, change->name, change->version,
+                                                     deb_version_compare, cves);
     CAU_OWNED char *obstacle = apt_undo_predict(scan->request, &scan->options, change);
     plugin_say_update(&(struct wire_update){
         .id = id,
@@ -392,7 +394,7 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
         .previous = change->old,
         .undo_obstacle = no_space != NULL ? no_space : obstacle,
         .security = apt_origin_is_security(change->origins),
-        .advisories = *cves != '\0' ? cves : NULL,
+        .advisories = advisories,
         .size = change->size,
         .restart = restart || pkg_is_restart_predicted(predicted, change->name, change->old),
         .long_restart_hint = restart && change->size > PKG_LONG_RESTART,

@@ -1,6 +1,7 @@
 /* Staging and probing of the plug-in apt: the exact versions that were offered, downloaded. */
 #include "real-backend/node/apt/changelog.h"
 #include "real-backend/node/apt/undo.h"
+#include "real-backend/protocol/deb_version.h"
 
 /* Downloads `ids`; `ret_missing`: those that are not there afterwards. */
 static void download(struct apt_work *work, const struct strv *ids, bool again,
@@ -59,7 +60,10 @@ void apt_stage(const struct plugin_request *request, const struct apt_options *o
         apt_find_new_cves(&cves, options, &asked, NULL);
         for (uint32_t i = 0; i < request->update_count; i++) {
             struct wire_update update = request->updates[i];
-            update.advisories = *cves.list[i] != '\0' ? cves.list[i] : NULL;
+            CAU_OWNED char *advisories =
+                pkg_join_advisories(request, wire_text(update.name), wire_text(update.version),
+                                    deb_version_compare, cves.list[i]);
+            update.advisories = advisories;
             bool lacks = strv_contains(&missing, update.id) ||
                          (work.why != NULL && !attributed && strv_contains(&ids, update.id));
             update.outcome = lacks ? CAU_UPDATE_FAILED : CAU_UPDATE_SUCCEEDED;

@@ -20,7 +20,8 @@ bool pkg_pattern_matches(const char *pattern, const char *id);
 #define PKG_LOCK_WAIT "5m"
 #define PKG_QUERY                                                                                  \
     "patterns NAME or NAME=VERSION, separated by commas: only these, and what they need"
-#define PKG_REQUIRE "NAME=VERSION, separated by commas: only these, if they are older than that"
+#define PKG_REQUIRE                                                                                \
+    "NAME=VERSION, separated by commas: only these, if they are older; ids name their fixes"
 #define PKG_EXCLUDE "patterns NAME or NAME=VERSION, separated by commas: leave these out"
 
 struct pkg_options {
@@ -51,6 +52,12 @@ void pkg_find_lacking(struct pkg_options *options, pkg_is_older *is_older, const
 /* Reports the versions in Require that the node will lack even after the offered updates. */
 void pkg_report_lacking(const struct pkg_options *options, pkg_is_older *is_older,
                         const void *context);
+
+/* Returns an update's `advisories` (or NULL) together with the ids in each Require that it meets,
+ * as a malloc'd text for wire_update; or NULL if there are none. */
+char *pkg_join_advisories(const struct plugin_request *request, const char *name,
+                          const char *version, int (*compare)(const char *, const char *),
+                          const char *advisories);
 
 /* Whether Query and Require select some version of a package, and whether Exclude rejects all of
  * them. Excluding "a" also excludes "a:i386". */

@@ -1,6 +1,7 @@
 /* The arguments that all package managers have, and the pins of a run: see packages.h. */
 #include "real-backend/node/packages/packages.h"
 
+#include "core/driver/advisories.h"
 #include "real-backend/protocol/approval.h"
 
 #include <errno.h>
@@ -156,6 +157,29 @@ void pkg_report_lacking(const struct pkg_options *options, pkg_is_older *is_olde
     STRV ids = {0};
     find_lacking(&ids, options, is_older, context, true);
     pkg_say_names("blocked", "no offered update reaches these required versions", &ids);
+}
+
+char *pkg_join_advisories(const struct plugin_request *request, const char *name,
+                          const char *version, int (*compare)(const char *, const char *),
+                          const char *advisories)
+{
+    STRV all = {0};
+    CAU_OWNED char *prefix = xasprintf("%s=", name);
+    strv_split(&all, wire_text(advisories), " ");
+    for (uint32_t i = 0; i < request->argument_count; i++) {
+        const struct wire_pair *argument = &request->arguments[i];
+        STRV items = {0}, ids = {0};
+        bool is_met = false;
+        strv_split(&items, streq(argument->name, "Require") ? wire_text(argument->value) : "",
+                   ", ");
+        for (uint32_t k = 0; k < items.count; k++) {
+            const char *least = skip_prefix(items.list[k], prefix);
+            is_met |= least != NULL && compare(version, least) >= 0;
+            strv_split(&ids, strchr(items.list[k], '=') == NULL ? items.list[k] : "", " ");
+        }
+        strv_add_all(&all, is_met ? &ids : NULL);
+    }
+    return cau_advisories_join(&all);
 }
 
 static bool has_version_for(const struct strv *patterns, const char *name)

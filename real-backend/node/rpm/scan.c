@@ -483,8 +483,10 @@ static void offer_change(const struct rpm_task *task, const struct rpm_plan *pla
     CAU_OWNED char *title = xasprintf("%s %s", change->name, change->version);
     CAU_OWNED char *now = xasprintf("now %s", old);
     CAU_OWNED char *obstacle = rpm_undo_predict(task, plan, change);
-    CAU_OWNED char *advisories =
+    CAU_OWNED char *published =
         rpm_join_advisories(change, &task->state.installed, &task->security_fixes);
+    CAU_OWNED char *advisories =
+        pkg_join_advisories(task->request, change->name, change->version, rpm_compare, published);
     plugin_say_update(&(struct wire_update){
         .id = change->id,
         .name = change->key,

@@ -13,7 +13,7 @@
 #define RUN_AUDIT_H
 
 #include "core/driver/report/json_tree.h"
-#include "real-backend/run/audit/fix.h"
+#include "real-backend/run/audit/osv.h"
 #include "real-backend/run/fleet/fleet.h"
 #include "real-backend/run/history/history.h"
 
@@ -24,9 +24,8 @@ struct audit_query {
     struct fix_list evidence;
     const struct strv *files;          /* with OSV records; borrowed */
     struct fix_list *records;          /* by file or directory */
-    uint32_t record_count;             /* of all those, as far as they match the question */
+    struct osv_found found;            /* in all those, as far as it matches the question */
     bool is_collection;                /* there is no id, and some directory has several records */
-    char *record_id;                   /* of the first that names a package, or NULL */
     struct strv names;                 /* patterns for the packages whose changes are wanted */
     bool selects;                      /* a scan or a run asks, so the indexes are fetched first */
     bool refreshed;                    /* for an earlier question */
@@ -46,6 +45,9 @@ int audit_command(char **argv);
 char *audit_query_init(struct audit_query *ret, const char *package, const char *id,
                        const struct strv *files);
 void audit_query_clear(struct audit_query *query);
+
+/* Returns some of the packages that the records name, as one malloc'd line. */
+char *audit_name_affected(const struct audit_query *query);
 
 /* Splits a row of a node's Packages. */
 struct fix_package audit_parse_package(const cJSON *node, const char *row);

@@ -2,7 +2,6 @@
 #include "core/cli/talk.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/audit/audit.h"
-#include "real-backend/run/audit/osv.h"
 
 #define SEARCHED_MAX 400u /* with more names, all results are fetched */
 

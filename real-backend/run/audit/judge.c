@@ -240,7 +240,7 @@ static void add_absent_packages(struct fix_node *node, const cJSON *facts, bool 
 static char *explain_unknown(const struct audit_query *query, const struct fix_node *node,
                              bool lacks_evidence)
 {
-    bool needs_files = query->question.id == NULL || (lacks_evidence && query->record_count > 0);
+    bool needs_files = query->question.id == NULL || (lacks_evidence && query->found.count > 0);
     for (uint32_t i = 0; needs_files && query->files != NULL && i < query->files->count; i++) {
         if (!fix_has_record(&query->records[i], node->release)) {
             return xasprintf("no record is for its release, %s, in %s", node->release,

@@ -73,16 +73,16 @@ static char *release_of(const char *ecosystem)
 
 char *osv_describe_download(const char *release, const char *id)
 {
-    const char *prefix = cau_cve_length(id) == 0           ? ""
-                         : starts_with(release, "debian:") ? "DEBIAN-"
-                         : starts_with(release, "ubuntu:") ? "UBUNTU-"
+    const char *prefix = starts_with(release, "debian:")   ? "DEBIAN"
+                         : starts_with(release, "ubuntu:") ? "UBUNTU"
                                                            : NULL;
-    return prefix != NULL
-               ? xasprintf("save the distribution's advisory with `curl -fo advisory.json "
-                           "https://api.osv.dev/v1/vulns/%s%s`, and add `--advisory advisory.json`",
-                           prefix, id)
+    return prefix != NULL && cau_cve_length(id) > 0
+               ? xasprintf(
+                     "save the distribution's advisory with `curl -fo %s.json "
+                     "https://api.osv.dev/v1/vulns/%s-%s`, and give it with `--advisory %s.json`",
+                     id, prefix, id, id)
                : xasprintf("find the distribution's advisory at https://osv.dev/list?q=%s, save it "
-                           "as JSON, and add `--advisory FILE`",
+                           "as JSON, and give it with `--advisory FILE.json`",
                            id);
 }
 
@@ -331,7 +331,7 @@ static bool has_id(const struct strv *ids, const char *id)
 
 /* Older records have their CVEs in `related`. In others, that list has different flaws. */
 static void read_record(struct fix_list *list, struct cau_json *json, const char *wanted,
-                        uint32_t *count)
+                        struct osv_found *found)
 {
     enum { ID, ALIASES, UPSTREAM, RELATED, WITHDRAWN, SUMMARY, AFFECTED, MEMBERS };
     static const char *const keys[] = {"id",        "aliases", "upstream", "related",
@@ -341,18 +341,22 @@ static void read_record(struct fix_list *list, struct cau_json *json, const char
     find_members(json, keys, members);
     cau_json_end(json);
     CAU_OWNED char *id = read_word(&members[ID]), *withdrawn = read_word(&members[WITHDRAWN]);
+    strv_add(&ids, wire_text(id));
     read_words(&ids, &members[ALIASES]);
     read_words(&ids, &members[UPSTREAM]);
-    if (ids.count == 0 && cau_cve_length(wire_text(wanted)) > 0) {
-        read_words(&ids, &members[RELATED]);
+    STRV related = {0};
+    if (ids.count == 1) {
+        read_words(&related, &members[RELATED]);
     }
-    strv_add(&ids, wire_text(id));
+    for (uint32_t i = 0; i < related.count; i++) {
+        strv_split(&ids, cau_cve_length(related.list[i]) > 0 ? related.list[i] : "", " ");
+    }
     if (id != NULL && withdrawn == NULL && (wanted == NULL || has_id(&ids, wanted))) {
         CAU_OWNED char *streams = read_streams(&members[SUMMARY]);
         for (uint32_t i = 0; next_item(&members[AFFECTED], '[', &i);) {
             read_affected(list, &members[AFFECTED], id, streams);
         }
-        ++*count;
+        strv_add_all(&found->ids, found->count++ == 0 ? &ids : NULL);
     }
     for (size_t i = 0; i < MEMBERS; i++) {
         check_member(json, &members[i], keys[i]);
@@ -362,7 +366,8 @@ static void read_record(struct fix_list *list, struct cau_json *json, const char
     }
 }
 
-static char *read_file(struct fix_list *list, const char *path, const char *id, uint32_t *count)
+static char *read_file(struct fix_list *list, const char *path, const char *id,
+                       struct osv_found *found)
 {
     size_t size = 0;
     CAU_OWNED char *text = cau_read_path(path, (size_t)RECORD_MAX_MIB << 20, &size);
@@ -376,12 +381,17 @@ static char *read_file(struct fix_list *list, const char *path, const char *id, 
     }
     struct cau_json json;
     cau_json_init(&json, text, size);
-    read_record(list, &json, id, count);
+    if (!cau_json_sees(&json, '{')) {
+        return xasprintf("%s: is no record in the OSV format, which is a JSON object; unpack an "
+                         "archive, and save a record's JSON instead of its web page",
+                         path);
+    }
+    read_record(list, &json, id, found);
     return *json.why != '\0' ? xasprintf("%s: is no record in the OSV format: %s", path, json.why)
                              : NULL;
 }
 
-char *osv_read(struct fix_list *list, const char *path, const char *id, uint32_t *count)
+char *osv_read(struct fix_list *list, const char *path, const char *id, struct osv_found *found)
 {
     FTS *tree = fts_open((char *[]){(char *)(uintptr_t)path, NULL}, FTS_LOGICAL, NULL);
     char *why = tree == NULL ? xasprintf("%s: %s", path, strerror(errno)) : NULL;
@@ -395,7 +405,7 @@ char *osv_read(struct fix_list *list, const char *path, const char *id, uint32_t
             why = xasprintf("%s: %s", entry->fts_path, strerror(entry->fts_errno));
         } else if (entry->fts_info == FTS_F ? is_top || ends_with(entry->fts_name, ".json")
                                             : is_top && entry->fts_info == FTS_DEFAULT) {
-            why = read_file(list, entry->fts_path, id, count);
+            why = read_file(list, entry->fts_path, id, found);
             has_file = true;
         }
     }

@@ -2,7 +2,6 @@
 #include "core/util/csv.h"
 #include "core/util/plain.h"
 #include "real-backend/run/audit/audit.h"
-#include "real-backend/run/audit/osv.h"
 
 #define EVIDENCE_SHOWN 300 /* bytes in the text */
 
@@ -193,10 +192,10 @@ static void print_heading(const struct audit_query *query)
         cau_text_printf(
             &line, "%s, in the newest version that a node, its repositories or a stored run has",
             question->package);
-    } else if (question->id != NULL || (query->record_count == 1 && query->record_id != NULL)) {
-        cau_text_say(&line, question->id != NULL ? question->id : query->record_id);
+    } else if (question->id != NULL || query->found.count == 1) {
+        cau_text_say(&line, question->id != NULL ? question->id : query->found.ids.list[0]);
     } else {
-        cau_text_printf(&line, "%u advisories", query->record_count);
+        cau_text_printf(&line, "%u advisories", query->found.count);
     }
     printf("Audit of %s\n", cau_plain_line(line.data));
 }
@@ -237,9 +236,12 @@ void audit_print_text(const struct audit_query *query, const cJSON *answer)
     if (is_open) {
         return;
     }
-    if (!print_nodes_in(clusters, FIX_FIXED)) {
-        puts(query->question.package != NULL ? "No node has this package."
-                                             : "No node has a package that is named as affected.");
+    bool has_package = print_nodes_in(clusters, FIX_FIXED);
+    if (!has_package && query->question.package != NULL) {
+        puts("No node has this package.");
+    } else if (!has_package) {
+        CAU_OWNED char *names = audit_name_affected(query);
+        printf("No node has an affected package: %s\n", names);
     } else if (find_release_without_record(query, clusters, FIX_FIXED) != NULL) {
         puts("No node lacks it in the packages above, or needs a restart for it. Without the "
              "advisory's file, it is not known whether other packages are affected.");

@@ -1,7 +1,8 @@
 /* The question of an audit, and the names of packages in its facts. */
 #include "real-backend/run/audit/audit.h"
 
-#include "real-backend/run/audit/osv.h"
+#include "core/util/plain.h"
+#include "real-backend/node/rpm/rpm.h"
 
 #define NAMES_MAX 200u /* with more affected packages, all changes are fetched */
 
@@ -23,8 +24,8 @@ char *audit_query_init(struct audit_query *ret, const char *package, const char 
     ret->files = files;
     ret->records = xcalloc(files->count, sizeof *ret->records);
     for (uint32_t i = 0; i < files->count; i++) {
-        uint32_t count = 0;
-        char *why = osv_read(&ret->records[i], files->list[i], ret->question.id, &count);
+        uint32_t before = ret->found.count;
+        char *why = osv_read(&ret->records[i], files->list[i], ret->question.id, &ret->found);
         if (why != NULL) {
             return why;
         }
@@ -32,11 +33,9 @@ char *audit_query_init(struct audit_query *ret, const char *package, const char 
         for (uint32_t k = 0; k < ret->records[i].count; k++) {
             fix_add(&ret->evidence, &ret->records[i].items[k]);
         }
-        ret->record_count += count;
-        ret->is_collection |= id == NULL && count > 1;
+        ret->is_collection |= id == NULL && ret->found.count > before + 1;
     }
-    ret->question.is_one_flaw = id != NULL || ret->record_count == 1;
-    ret->record_id = ret->evidence.count > 0 ? xstrdup(ret->evidence.items[0].text) : NULL;
+    ret->question.is_one_flaw = id != NULL || ret->found.count == 1;
     for (uint32_t i = 0; i < ret->evidence.count && ret->names.count <= NAMES_MAX; i++) {
         strv_add_once(&ret->names, ret->evidence.items[i].name);
     }
@@ -50,13 +49,19 @@ char *audit_query_init(struct audit_query *ret, const char *package, const char 
 void audit_query_clear(struct audit_query *query)
 {
     free(query->text);
-    free(query->record_id);
+    strv_clear(&query->found.ids);
     fix_list_clear(&query->evidence);
     for (uint32_t i = 0; query->files != NULL && i < query->files->count; i++) {
         fix_list_clear(&query->records[i]);
     }
     free(query->records);
     strv_clear(&query->names);
+}
+
+char *audit_name_affected(const struct audit_query *query)
+{
+    return strv_contains(&query->names, "*") ? xasprintf("more than %u are named", NAMES_MAX)
+                                             : cau_plain_line(pkg_name_some(&query->names));
 }
 
 bool audit_uses_rpm(const char *plugin)

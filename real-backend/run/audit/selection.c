@@ -5,7 +5,6 @@
 #include "core/driver/exit.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/run/audit/audit.h"
-#include "real-backend/run/audit/osv.h"
 #include "real-backend/run/drive.h"
 
 #include <fnmatch.h>
@@ -18,7 +17,7 @@ struct selection {
     uint32_t argument_count;
     bool continues;
     cJSON *facts; /* of the last question, or NULL */
-    struct strv required;
+    struct cau_table *result;
 };
 
 bool selection_is_narrow(const struct cau_options *options)
@@ -63,7 +62,8 @@ void selection_apply(struct cau_options *options, const struct cau_table *argume
 /* ---- one question ---- */
 
 struct outcome {
-    bool is_known;       /* some node has a package that is concerned, or a record clears it */
+    struct strv required;         /* NAME=VERSION */
+    bool has_package, has_record; /* on some node, or for it */
     bool has_update;     /* some node is offered what it lacks, or only needs its restart */
     struct strv open;    /* "NODE: WHY" for what no update will settle */
     const char *release; /* of a node that needs the advisory's file, or NULL */
@@ -74,15 +74,14 @@ static const char *text_of(const cJSON *object, const char *key)
     return json_get_string(object, key, "");
 }
 
-static void add_package(struct selection *selection, struct outcome *outcome, const cJSON *facts,
-                        const cJSON *package)
+static void add_package(struct outcome *outcome, const cJSON *facts, const cJSON *package)
 {
     const char *plugin = text_of(facts, "Plugin"), *key = text_of(package, "PackageName");
     const char *required = json_get_string(package, "RequiredVersion", NULL);
     if (required != NULL) { /* also if it is met, for the sake of a node that did not answer */
         CAU_OWNED char *name = audit_uses_rpm(plugin) ? audit_base_name(plugin, key) : xstrdup(key);
         CAU_OWNED char *id = xasprintf("%s=%s", name, required);
-        strv_add_once(&selection->required, id);
+        strv_add_once(&outcome->required, id);
     }
     outcome->has_update |= json_get_bool(package, "IsDue");
     if (*text_of(package, "Obstacle") != '\0') {
@@ -91,8 +90,8 @@ static void add_package(struct selection *selection, struct outcome *outcome, co
     }
 }
 
-static void add_node(struct selection *selection, struct outcome *outcome,
-                     const struct audit_query *query, const cJSON *facts, const cJSON *node)
+static void add_node(struct outcome *outcome, const struct audit_query *query, const cJSON *facts,
+                     const cJSON *node)
 {
     bool is_unknown = streq(text_of(node, "State"), fix_state_names[FIX_UNKNOWN]);
     const char *release = json_get_string(node, "Release", NULL);
@@ -101,13 +100,14 @@ static void add_node(struct selection *selection, struct outcome *outcome,
         strv_addf(&outcome->open, "%s: %s", text_of(node, "Node"), text_of(facts, "Error"));
         return;
     }
-    outcome->is_known |= has_record || json_first(json_get(node, "Packages")) != NULL;
+    outcome->has_record |= has_record;
+    outcome->has_package |= json_first(json_get(node, "Packages")) != NULL;
     outcome->release = is_unknown && !has_record ? release : outcome->release;
     if (*text_of(node, "Message") != '\0') {
         strv_addf(&outcome->open, "%s: %s", text_of(node, "Node"), text_of(node, "Message"));
     }
     JSON_FOR_EACH (package, json_get(node, "Packages")) {
-        add_package(selection, outcome, facts, package);
+        add_package(outcome, facts, package);
     }
 }
 
@@ -117,8 +117,13 @@ static int conclude(const struct selection *selection, const struct audit_query 
                     const struct outcome *outcome, const char *label)
 {
     const struct run_request *request = selection->request;
-    bool is_refused = !outcome->is_known || (!outcome->has_update && outcome->open.count > 0 &&
-                                             !query->is_collection && !selection->continues);
+    bool is_refused = (!outcome->has_package && !outcome->has_record) ||
+                      (!outcome->has_update && outcome->open.count > 0 && !query->is_collection &&
+                       !selection->continues);
+    if (!is_refused && !outcome->has_package) {
+        CAU_OWNED char *names = audit_name_affected(query);
+        run_say(request, "note: %s: no node has an affected package: %s", label, names);
+    }
     if (!is_refused) {
         for (uint32_t i = 0; i < outcome->open.count; i++) {
             run_say(request, "note: %s: node %s", label, outcome->open.list[i]);
@@ -147,6 +152,26 @@ static void collect(struct selection *selection, struct audit_query *query)
     selection->facts = audit_collect(&selection->source, query);
 }
 
+static void add_list(struct cau_table *table, const char *name, const struct strv *list)
+{
+    CAU_OWNED char *value = strv_join(list, ",");
+    cau_table_add(table, name, value);
+}
+
+/* The ids mark the updates as fixes, in plans, reports and the history. */
+static void add_requirement(struct selection *selection, const struct audit_query *query,
+                            struct strv *required)
+{
+    const struct strv *ids = &query->found.ids;
+    strv_split(required, wire_text(query->question.id), " ");
+    for (uint32_t i = 0; query->found.count == 1 && i < ids->count; i++) {
+        if (cau_is_advisory_id(ids->list[i])) {
+            strv_add_once(required, ids->list[i]);
+        }
+    }
+    add_list(selection->result, "Require", required);
+}
+
 static int add_question(struct selection *selection, const char *package, const char *id,
                         const struct strv *files)
 {
@@ -162,7 +187,7 @@ static int add_question(struct selection *selection, const char *package, const 
     struct outcome outcome = {0};
     JSON_FOR_EACH (facts, json_get(selection->facts, "Nodes")) {
         if (run_takes_part(member++, &selection->request->options)) {
-            add_node(selection, &outcome, &query, facts, node);
+            add_node(&outcome, &query, facts, node);
         }
         node = node->next;
     }
@@ -170,6 +195,8 @@ static int add_question(struct selection *selection, const char *package, const 
                         package != NULL ? package
                         : id != NULL    ? id
                                         : files->list[0]);
+    add_requirement(selection, &query, &outcome.required);
+    strv_clear(&outcome.required);
     strv_clear(&outcome.open);
     return code;
 }
@@ -228,12 +255,6 @@ static void add_exclusion(struct strv *ret, const cJSON *facts, const char *text
     }
 }
 
-static void add_list(struct cau_table *table, const char *name, const struct strv *list)
-{
-    CAU_OWNED char *value = strv_join(list, ",");
-    cau_table_add(table, name, value);
-}
-
 int selection_resolve(struct cau_table *ret, const struct run_request *request,
                       const struct real_cluster *cluster, const struct real_answer *answer,
                       bool continues)
@@ -261,14 +282,13 @@ int selection_resolve(struct cau_table *ret, const struct run_request *request,
         .request = request,
         .source = {.command = request->command->name, .cluster = *cluster, .answer = *answer},
         .plugin = options->plugin_name_count > 0 ? options->plugin_names[plugin] : NULL,
+        .result = ret,
         .continues = continues};
     if (plugin < options->plugin_argument_count) {
         selection.arguments = run_arguments(options, plugin, &selection.argument_count);
     }
     int code = add_questions(&selection);
-    if (selection_is_narrow(options)) {
-        add_list(ret, "Require", &selection.required);
-    } else if (options->excluded_package_count > 0) {
+    if (selection.facts == NULL && options->excluded_package_count > 0) {
         collect(&selection, &(struct audit_query){0});
     }
     STRV excluded = {0};
@@ -282,7 +302,6 @@ int selection_resolve(struct cau_table *ret, const struct run_request *request,
         cau_table_add(ret, "Select", "security");
     }
     cJSON_Delete(selection.facts);
-    strv_clear(&selection.required);
     free(selection.arguments);
     return code;
 }

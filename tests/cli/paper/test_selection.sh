@@ -31,6 +31,7 @@ jq -n '{id: "SA-1", affected: [{package: {ecosystem: "Debian:12", name: "tls"},
 cd "$tmp"
 # shellcheck disable=SC2086
 ends 0 plan root@n1 --advisory advisory.json --out plan --runs 10 --skip packages,sources,proxy,room,restart,versions $apt
+expect_match plan/index.html 'security fix: SA-1'
 ends 64 role add root@n1 --schedule 'Sat 22:00 UTC' --advisory advisory.json
 expect_match "$tmp/err" 'absolute path'
 cd "$OLDPWD"

@@ -25,7 +25,9 @@ static char *read_record(struct fix_list *list, const char *record, const char *
     int fd = mkstemp(path);
     CU_ASSERT_EQUAL(cau_write_all(fd, text, strlen(text)), 0);
     close(fd);
-    char *why = osv_read(list, path, id, &(uint32_t){0});
+    struct osv_found found = {0};
+    char *why = osv_read(list, path, id, &found);
+    strv_clear(&found.ids);
     unlink(path);
     fix_merge(list);
     return why;
