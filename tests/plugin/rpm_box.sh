@@ -36,6 +36,7 @@ repository_add() {
 build() { # also by variable: header (a line of the spec), posttrans, bytes (of its file), reboot (with fix), own_folder,
     # config_flags (of its conffile), cve (with fix), source (the name of its source package)
     folder=/${place-usr/share/$1}
+    subpackage=$(printf '%s\n' "%package -n $1" 'Summary: test package' "%description -n $1")
     cat >"$root/tmp/spec" <<END
 Name: ${source-$1}
 Version: $2
@@ -48,9 +49,7 @@ ${needs:+Requires: $needs}
 ${replaces:+Obsoletes: $replaces < $2}
 ${header-}
 %description
-${source:+%package -n $1
-Summary: test package
-%description -n $1}
+${source:+$subpackage}
 %install
 mkdir -p %{buildroot}$folder %{buildroot}/etc
 echo $2 >%{buildroot}$folder/version

@@ -3,160 +3,14 @@
 
 #include "real-backend/node/rpm/rpm.h"
 #include "real-backend/protocol/deb_version.h"
+#include "real-backend/run/audit/mention.h"
 
 #include <fnmatch.h>
-#include <stdio.h>
-
-#define MERGE_AFTER 65536u
 
 const char *const fix_state_names[FIX_STATES] = {
     [FIX_NOT_INSTALLED] = "NotInstalled",     [FIX_FIXED] = "Fixed",     [FIX_UNKNOWN] = "Unknown",
     [FIX_RESTART_PENDING] = "RestartPending", [FIX_MISSING] = "Missing",
 };
-
-bool fix_release_uses_rpm(const char *release)
-{
-    return !starts_with(release, "debian:") && !starts_with(release, "ubuntu:");
-}
-
-int fix_compare(bool uses_rpm, const char *a, const char *b)
-{
-    return uses_rpm ? rpm_compare(a, b) : deb_version_compare(a, b);
-}
-
-static bool is_kernel_source(const char *name)
-{
-    static const char *const kernels[] = {"linux", "linux-*", "kernel", "kernel-*"};
-    static const char *const others[] = {"*firmware*", "*macros*", "linux-base", "linux-atm"};
-    return pkg_fits_one(kernels, ARRAY_SIZE(kernels), name) &&
-           !pkg_fits_one(others, ARRAY_SIZE(others), name);
-}
-
-/* ---- the list ---- */
-
-static char *copy(const char *text)
-{
-    return text != NULL ? xstrdup(text) : NULL;
-}
-
-/* Returns "6.1." of "1:6.1.100-1", or else ""; malloc'd. */
-static char *find_branch(const char *version)
-{
-    int size = 0;
-    sscanf(rpm_without_epoch(version), "%*[0-9].%*[0-9].%n", &size);
-    return xstrndup(rpm_without_epoch(version), (size_t)size);
-}
-
-static char *find_series(const struct fix_evidence *evidence)
-{
-    const char *fixed = wire_text(evidence->fixed), *tag = strstr(fixed, ".el");
-    bool is_module = evidence->kind == FIX_RECORD && strstr(fixed, ".module") != NULL;
-    if (evidence->kind == FIX_RECORD && !is_module && tag != NULL &&
-        strchr(evidence->release, '.') != NULL) {
-        return xstrndup(tag, 1 + strcspn(tag + 1, "."));
-    }
-    return is_module || is_kernel_source(evidence->name) ? find_branch(fixed) : NULL;
-}
-
-static bool names_streams(const struct fix_evidence *evidence)
-{
-    return strchr(wire_text(evidence->series), ':') != NULL;
-}
-
-void fix_add(struct fix_list *list, const struct fix_evidence *evidence)
-{
-    if (list->count >= 2 * list->merged_count + MERGE_AFTER) {
-        fix_merge(list);
-    }
-    *ARRAY_APPEND(list->items, list->count) = (struct fix_evidence){
-        .kind = evidence->kind,
-        .release = xstrdup(evidence->release),
-        .name = xstrdup(evidence->name),
-        .introduced = copy(evidence->introduced),
-        .last = copy(evidence->last),
-        .fixed = copy(evidence->fixed),
-        .series = evidence->series != NULL ? xstrdup(evidence->series) : find_series(evidence),
-        .text = xstrdup(wire_text(evidence->text))};
-}
-
-static void free_evidence(const struct fix_evidence *item)
-{
-    const char *const texts[] = {item->release, item->name,   item->introduced, item->last,
-                                 item->fixed,   item->series, item->text};
-    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
-        free((void *)(uintptr_t)texts[i]);
-    }
-}
-
-/* Returns 0 for two records that differ at most in the fixed version. */
-static int compare_ranges(const struct fix_evidence *a, const struct fix_evidence *b)
-{
-    const char *const pairs[][2] = {{a->name, b->name},
-                                    {a->release, b->release},
-                                    {a->series, b->series},
-                                    {a->introduced, b->introduced},
-                                    {a->last, b->last}};
-    int order = 0;
-    for (size_t i = 0; order == 0 && i < ARRAY_SIZE(pairs); i++) {
-        order = strcmp(wire_text(pairs[i][0]), wire_text(pairs[i][1]));
-    }
-    order = order != 0 ? order : (int)a->kind - (int)b->kind;
-    return order != 0 ? order : (a->fixed != NULL) - (b->fixed != NULL);
-}
-
-/* Among those, the highest fixed version comes first. */
-static int compare_evidence(const void *left, const void *right)
-{
-    const struct fix_evidence *a = left, *b = right;
-    int order = compare_ranges(a, b);
-    if (order == 0 && a->fixed != NULL) {
-        order = fix_compare(fix_release_uses_rpm(a->release), b->fixed, a->fixed);
-    }
-    return order != 0 ? order : strcmp(a->text, b->text);
-}
-
-void fix_merge(struct fix_list *list)
-{
-    uint32_t kept = 0;
-    if (list->count > 0) {
-        qsort(list->items, list->count, sizeof *list->items, compare_evidence);
-    }
-    for (uint32_t i = 0; i < list->count; i++) {
-        const struct fix_evidence *item = &list->items[i];
-        if (kept > 0 && item->kind == FIX_RECORD &&
-            compare_ranges(item, &list->items[kept - 1]) == 0) {
-            free_evidence(item);
-        } else {
-            list->items[kept++] = *item;
-        }
-    }
-    list->count = list->merged_count = kept;
-}
-
-void fix_list_clear(struct fix_list *list)
-{
-    for (uint32_t i = 0; i < list->count; i++) {
-        free_evidence(&list->items[i]);
-    }
-    free(list->items);
-    *list = (struct fix_list){0};
-}
-
-static bool covers(const struct fix_evidence *evidence, const char *release)
-{
-    const char *rest = skip_prefix(release, evidence->release);
-    return rest != NULL && (*rest == '\0' || *rest == '.');
-}
-
-bool fix_has_record(const struct fix_list *list, const char *release)
-{
-    for (uint32_t i = 0; i < list->count; i++) {
-        if (list->items[i].kind == FIX_RECORD && covers(&list->items[i], release)) {
-            return true;
-        }
-    }
-    return false;
-}
 
 /* One package under one of its names. */
 struct subject {
@@ -183,7 +37,7 @@ static const struct fix_evidence *next_evidence(const struct subject *subject, e
         }
     }
     for (; at < list->count && streq(list->items[at].name, subject->name); at++) {
-        if (list->items[at].kind == kind && covers(&list->items[at], subject->node->release)) {
+        if (list->items[at].kind == kind && fix_covers(&list->items[at], subject->node->release)) {
             return &list->items[at];
         }
     }
@@ -267,6 +121,11 @@ static void set_verdict(const struct subject *subject, enum fix_state state,
 
 /* ---- advisories ---- */
 
+static bool names_streams(const struct fix_evidence *evidence)
+{
+    return strchr(wire_text(evidence->series), ':') != NULL;
+}
+
 /* Returns whether a record is for another module stream than the package's. If either does not name
  * its stream, the versions must show that. */
 static bool is_other_stream(const struct subject *subject, const struct fix_evidence *item)
@@ -290,7 +149,7 @@ static bool is_same_series(const struct subject *subject, const struct fix_evide
         return false;
     }
     if (names_streams(item)) {
-        CAU_OWNED char *branch = find_branch(item->fixed);
+        CAU_OWNED char *branch = fix_find_branch(item->fixed);
         return *subject->package->facts[FACT_STREAM] != '\0' || starts_with(version, branch);
     }
     return *series == '.' ? tag != NULL && strchr(".", tag[strlen(series)]) != NULL
@@ -368,50 +227,6 @@ static void judge_by_advisories(struct subject subject, enum fix_kind kind)
 
 /* ---- changelogs and updates ---- */
 
-static bool has_phrase(const char *quote, const char *phrases)
-{
-    STRV list = {0};
-    strv_split(&list, phrases, ",");
-    for (uint32_t i = 0; i < list.count; i++) {
-        if (strcasestr(quote, list.list[i]) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Phrases with which an entry names a CVE that it may not have fixed. */
-#define DOUBTS                                                                                     \
-    "not fix,n't fix,no fix,unfixed,not yet,not been,not address,not appl,not patch,unpatched,"    \
-    "revert,back out,backed out,incomplete,partial,insufficient, still ,remains,follow-up,"        \
-    "follow up,followup,postpone,todo,reintrod,re-introd,regress,work around,workaround"
-
-/* Returns whether an entry only removes a patch that the upstream source has taken over. */
-static bool only_drops_patch(const char *quote)
-{
-    return has_phrase(quote, "upstream") && has_phrase(quote, "upstreamed,drop,remove") &&
-           !has_phrase(quote, "fix," DOUBTS);
-}
-
-/* Returns whether an entry speaks of taking a patch away. */
-static bool removes_patch(const char *quote)
-{
-    static const char *const verbs[] = {"drop", "remov", "disabl", "undo"};
-    for (size_t i = 0; i < ARRAY_SIZE(verbs); i++) {
-        if (has_phrase(wire_text(strcasestr(quote, verbs[i])), "patch,fix,diff")) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* An entry that follows the first one must show that the fix is still there. */
-static bool raises_doubt(const char *quote, bool is_first)
-{
-    return !only_drops_patch(quote) && (has_phrase(quote, DOUBTS) || removes_patch(quote) ||
-                                        (!is_first && !has_phrase(quote, "fix")));
-}
-
 /* Only the changelog of the very version shows that it has a fix. */
 static void judge_by_changelog(const struct subject *binary)
 {
@@ -426,19 +241,19 @@ static void judge_by_changelog(const struct subject *binary)
         if (streq(item->last, version_of(&source))) {
             first =
                 first == NULL || deb_version_compare(item->fixed, first->fixed) < 0 ? item : first;
-        } else if (compare_with(&source, item->fixed) < 0 && !only_drops_patch(item->text) &&
-                   is_same_series(&source, item)) {
+        } else if (compare_with(&source, item->fixed) < 0 &&
+                   !mention_only_drops_patch(item->text) && is_same_series(&source, item)) {
             keep_newer(&source, &later, item);
         }
     }
     FOR_EACH_EVIDENCE (item, &source, FIX_CHANGELOG) {
         if (first != NULL && streq(item->last, first->last) &&
-            raises_doubt(item->text, streq(item->fixed, first->fixed))) {
+            mention_raises_doubt(item->text, streq(item->fixed, first->fixed))) {
             keep_newer(&source, &doubt, item);
         }
     }
     FOR_EACH_EVIDENCE (item, binary, FIX_UPDATE) {
-        if (compare_with(binary, item->fixed) < 0 && !only_drops_patch(item->text)) {
+        if (compare_with(binary, item->fixed) < 0 && !mention_only_drops_patch(item->text)) {
             keep_newer(binary, &update, item);
         }
     }
@@ -457,25 +272,23 @@ static void judge_by_changelog(const struct subject *binary)
     }
 }
 
-/* With apt, an update has only mentioned the CVE, so it shows no more than what lacks the fix. */
+/* An update that has named the fix shows no more than which versions lack it. */
 static void judge_by_updates(const struct subject *subject)
 {
-    const struct fix_evidence *any = NULL, *lacks = NULL, *has = NULL;
+    const struct fix_evidence *any = NULL, *lacks = NULL;
     for (enum fix_kind kind = FIX_UPDATE; kind <= FIX_RUN; kind++) {
         FOR_EACH_EVIDENCE (item, subject, kind) {
             any = item;
             if (item->last != NULL && compare_with(subject, item->last) <= 0) {
                 keep_newer(subject, &lacks, item);
-            } else if (subject->node->uses_rpm && compare_with(subject, item->fixed) == 0) {
-                has = item;
             }
         }
     }
-    if (lacks != NULL || has != NULL) {
-        set_verdict(subject, lacks != NULL ? FIX_MISSING : FIX_FIXED, lacks != NULL ? lacks : has,
-                    NULL);
+    if (lacks != NULL) {
+        set_verdict(subject, FIX_MISSING, lacks, NULL);
     } else if (any != NULL && subject->package->state == FIX_NOT_INSTALLED) {
-        set_verdict(subject, FIX_UNKNOWN, NULL, "nothing shows that this version has the fix");
+        set_verdict(subject, FIX_UNKNOWN, NULL,
+                    "an update has named the fix, but only its advisory can confirm that");
     }
 }
 
@@ -591,7 +404,7 @@ enum fix_state fix_judge(struct fix_node *node, const struct fix_question *quest
     bool concerns_kernel = false, rests_on_changelog = false;
     for (uint32_t i = 0; question->package == NULL && !concerns_kernel && i < list->count; i++) {
         const struct fix_evidence *item = &list->items[i];
-        concerns_kernel = covers(item, node->release) && is_kernel_source(item->name);
+        concerns_kernel = fix_covers(item, node->release) && fix_is_kernel_source(item->name);
     }
     for (uint32_t i = 0; i < node->count; i++) {
         struct fix_package *package = &node->packages[i];

@@ -1,6 +1,6 @@
 #!/bin/sh
-# --cve and --advisory in a plan, in the role, and beside a run that waits for its window. tests/plugin/audit_cases.sh has
-# their meaning with each package manager.
+# --cve and --advisory in a plan, in the role, in a resumed run, and beside a run that waits for its window.
+# tests/plugin/audit_cases.sh has their meaning with each package manager.
 . tests/cli/paper_apt.sh
 
 cluster_with_apt 2
@@ -42,13 +42,27 @@ ends 0 status root@n1 --format json
 is '[.. | .LastComplete? // empty]' '[]'
 ends 64 rollback root@n1 --package tls --force
 
-echo "a run that waits for its window does not take over an urgent selection"
+echo "a resumed run keeps its selection"
 release tls 3
+: >"$tmp/closed"
+# shellcheck disable=SC2086
+"$CAUCUS" run root@n1 --force --no-forecast --package tls $apt --out "$tmp/killed" \
+    --gate "command=touch $tmp/reached; while [ -e $tmp/closed ]; do sleep 0.1; done" >"$tmp/killed.log" 2>&1 &
+until [ -e "$tmp/reached" ] || ! kill -0 $!; do sleep 0.1; done
+kill -KILL $!
+wait $! || :
+rm "$tmp/closed"
+ends 0 run --resume "$tmp/killed"
+versions_are tls '3 3'
+versions_are app '1 1'
+
+echo "a run that waits for its window does not take over an urgent selection"
+release tls 4
 # shellcheck disable=SC2016 # for the gate's shell
 night 5 --exclude-package tls --turn-time 1m --not-now-limit 1s --no-wait --gate 'command=[ $CAUCUS_NODE = n1 ] || exit 75' \
     --window "daily $(date -u -d '-1 hour' +%H:%M)-$(date -u -d '+1 hour' +%H:%M) UTC"
 night 4 --package tls
-versions_are tls '2 2'
+versions_are tls '3 3'
 versions_are app '2 1'
 
 finish "selections hold in plans and between windows"
