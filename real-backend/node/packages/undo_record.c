@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #define FORMAT      1
-#define RETENTION_S (30 * 24 * 3600)
+#define RETENTION_S ((time_t)30 * 24 * 3600)
 
 static const struct cau_field list_package[] = {
     NEEDED(struct undo_package, name, TEXT),     NEEDED(struct undo_package, version, TEXT),

@@ -22,7 +22,7 @@ struct audit_query {
     struct fix_question question; /* it borrows from `text` */
     char *text;
     struct fix_list evidence;
-    const struct strv *files;          /* with OSV records; borrowed */
+    struct strv files;                 /* with OSV records */
     struct fix_list *records;          /* by file or directory */
     struct osv_found found;            /* in all those, as far as it matches the question */
     bool is_collection;                /* there is no id, and some directory has several records */

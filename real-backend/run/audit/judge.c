@@ -241,15 +241,15 @@ static char *explain_unknown(const struct audit_query *query, const struct fix_n
                              bool lacks_evidence)
 {
     bool needs_files = query->question.id == NULL || (lacks_evidence && query->found.count > 0);
-    for (uint32_t i = 0; needs_files && query->files != NULL && i < query->files->count; i++) {
+    for (uint32_t i = 0; needs_files && i < query->files.count; i++) {
         if (!fix_has_record(&query->records[i], node->release)) {
             return xasprintf("no record is for its release, %s, in %s", node->release,
-                             query->files->list[i]);
+                             query->files.list[i]);
         }
     }
     return lacks_evidence ? xasprintf("%sneither the nodes' own data nor a stored run names it for "
                                       "a package of this node",
-                                      query->files->count > 0 ? "no record has this id, and " : "")
+                                      query->files.count > 0 ? "no record has this id, and " : "")
                           : NULL;
 }
 

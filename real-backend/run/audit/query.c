@@ -21,7 +21,7 @@ char *audit_query_init(struct audit_query *ret, const char *package, const char 
         memcpy(ret->text, "CVE", 3);
     }
     ret->question.id = id != NULL ? ret->text : NULL;
-    ret->files = files;
+    strv_add_all(&ret->files, files);
     ret->records = xcalloc(files->count, sizeof *ret->records);
     for (uint32_t i = 0; i < files->count; i++) {
         uint32_t before = ret->found.count;
@@ -51,10 +51,11 @@ void audit_query_clear(struct audit_query *query)
     free(query->text);
     strv_clear(&query->found.ids);
     fix_list_clear(&query->evidence);
-    for (uint32_t i = 0; query->files != NULL && i < query->files->count; i++) {
+    for (uint32_t i = 0; i < query->files.count; i++) {
         fix_list_clear(&query->records[i]);
     }
     free(query->records);
+    strv_clear(&query->files);
     strv_clear(&query->names);
 }
 
