@@ -1,6 +1,7 @@
 /* The swarm itself: it draws every option and every kind of fault, outlives an assertion, and its
  * seeds can be written as scenarios. */
 #include "core/driver/words.h"
+#include "core/util/strv.h"
 #include "sim/checker/checker.h"
 #include "tests/swarm/mutants.h"
 #include "tests/swarm/shrink.h"
@@ -28,6 +29,14 @@ static void expect(bool holds, const char *what, const char *detail)
 static bool makes_no_run(const struct cau_option *option)
 {
     return strcmp(option->name, "suspend_node") == 0 || strcmp(option->name, "resume_node") == 0;
+}
+
+/* These become arguments of real package managers, so they never reach the core or the model. */
+static bool selects_packages(const struct cau_option *option)
+{
+    STRV names = {0};
+    strv_split(&names, "security cve advisory package exclude_package", " ");
+    return strv_contains(&names, option->name);
 }
 
 static void expect_refusal(const struct cau_option *option)
@@ -87,6 +96,9 @@ static void draws_every_option(void)
         const struct cau_option *option = &cau_option_table[i];
         if (makes_no_run(option)) {
             expect_refusal(option);
+            continue;
+        }
+        if (selects_packages(option)) {
             continue;
         }
         expect(drawn[i] != 0, "the swarm never draws", option->name);
