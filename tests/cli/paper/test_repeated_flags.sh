@@ -16,6 +16,7 @@ values_of() {
     --notify) first=journal second=mail=ops ;;
     --cau-plugin-arguments) first=A=1 second=B=2 ;;
     --min-instances) first=a=2 second=b=majority ;;
+    --cve) first=CVE-2026-1001 second=CVE-2026-1002 ;;
     *) first=a second=b ;;
     esac
 }
