@@ -34,8 +34,9 @@ release() {
     } >"$tmp/tree/DEBIAN/postinst"
     if [ -n "${cve:-}" ]; then
         mkdir -p "$tmp/tree/usr/share/doc/$1"
-        printf '%s (%s) stable; urgency=high\n\n  * Fix %s.\n' "$1" "$2" "$cve" |
-            gzip >"$tmp/tree/usr/share/doc/$1/changelog.gz"
+        earlier=$(cat "$tmp/changelog-$1" 2>/dev/null || :)
+        printf '%s (%s) stable; urgency=high\n\n  * Fix %s.\n\n%s\n' "$1" "$2" "$cve" "$earlier" |
+            tee "$tmp/changelog-$1" | gzip >"$tmp/tree/usr/share/doc/$1/changelog.gz"
     fi
     chmod 755 "$tmp/tree/DEBIAN" "$tmp/tree/DEBIAN/postinst"
     dpkg-deb --root-owner-group -Znone -b "$tmp/tree" "$paper/archive" >/dev/null
