@@ -206,7 +206,8 @@ void apt_answer_restart(const struct plugin_request *request, const struct apt_o
     "keep, or new: for a configuration file that was changed here and in the package"
 #define APT_LOCK_WAIT "how long to wait while another program uses apt or dpkg"
 
-#define APT_INDEXES "/var/lib/apt/lists/*Release"
+#define APT_ARCHIVES "/var/cache/apt/archives"
+#define APT_INDEXES  "/var/lib/apt/lists/*Release"
 
 /* Fetches the repositories' indexes. Returns NULL or a message. */
 char *apt_refresh(const struct apt_options *options);

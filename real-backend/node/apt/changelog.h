@@ -5,8 +5,6 @@
 
 #include "real-backend/node/apt/apt.h"
 
-#define APT_ARCHIVES "/var/cache/apt/archives"
-
 /* For each NAME=VERSION, adds the CVE numbers of the entries that are newer than the installed
  * version, as one text for wire_update.advisories. The text is empty if the changelog has none, or
  * if the package has not been downloaded. With `only`, it quotes what they say about that CVE. */

@@ -9,8 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define ARCHIVES  "/var/cache/apt/archives"
-#define DOWNLOADS ARCHIVES "/partial/caucus" /* apt's unprivileged user can reach it */
+#define DOWNLOADS APT_ARCHIVES "/partial/caucus" /* apt's unprivileged user can reach it */
 
 /* Without sources apt can use nothing but the kept files. */
 #define RESTORE                                                                                    \
@@ -109,8 +108,8 @@ static bool download(const struct apt_work *work, const struct undo_list *wanted
             strv_addf(&ids, "%s=%s", row.list[0], row.list[1]);
         }
     }
-    if (ids.count == 0 || !undo_has_space(ARCHIVES, size) ||
-        stat(ARCHIVES "/partial", &owner) < 0 || cau_make_dirs(DOWNLOADS, 0700) < 0 ||
+    if (ids.count == 0 || !undo_has_space(APT_ARCHIVES, size) ||
+        stat(APT_ARCHIVES "/partial", &owner) < 0 || cau_make_dirs(DOWNLOADS, 0700) < 0 ||
         lchown(DOWNLOADS, owner.st_uid, owner.st_gid) < 0) {
         return false;
     }
@@ -143,7 +142,7 @@ static bool copy_original(const struct apt_package *package, bool downloaded, co
 {
     CAU_OWNED char *file = downloaded ? find_file(DOWNLOADS, package) : NULL;
     if (file == NULL) {
-        file = find_file(ARCHIVES, package);
+        file = find_file(APT_ARCHIVES, package);
         if (file == NULL ||
             !succeeds((const char *const[]){"dpkg-deb", "--contents", file, NULL})) {
             return false;

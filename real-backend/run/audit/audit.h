@@ -36,6 +36,12 @@ struct audit_query {
 };
 #define AUDIT_QUERY CAU_AT_END(audit_query_clear) struct audit_query
 
+/* Returns a string member of the facts or the answer, or "". */
+static inline const char *text_of(const cJSON *object, const char *key)
+{
+    return json_get_string(object, key, "");
+}
+
 int audit_command(char **argv);
 
 /* ---- query.c ---- */

@@ -2,11 +2,6 @@
  * judge each node, and adds the restarts that are due and the changes that brought the fix. */
 #include "real-backend/run/audit/audit.h"
 
-static const char *text_of(const cJSON *object, const char *key)
-{
-    return json_get_string(object, key, "");
-}
-
 static const char *or_null(const char *text)
 {
     return text != NULL && *text != '\0' ? text : NULL;

@@ -5,11 +5,6 @@
 
 #define EVIDENCE_SHOWN 300 /* bytes in the text */
 
-static const char *text_of(const cJSON *object, const char *key)
-{
-    return json_get_string(object, key, "");
-}
-
 /* Returns "none" for a package that is not installed, and "" if the version is not known. */
 static const char *version_of(const cJSON *change, const char *key)
 {

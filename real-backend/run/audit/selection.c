@@ -69,11 +69,6 @@ struct outcome {
     const char *release; /* of a node that needs the advisory's file, or NULL */
 };
 
-static const char *text_of(const cJSON *object, const char *key)
-{
-    return json_get_string(object, key, "");
-}
-
 static void add_package(struct outcome *outcome, const cJSON *facts, const cJSON *package)
 {
     const char *plugin = text_of(facts, "Plugin"), *key = text_of(package, "PackageName");
