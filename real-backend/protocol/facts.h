@@ -27,6 +27,7 @@ enum facts_package_field {
 #define FACT_KERNEL     "k" /* the newest kernel; with rpm, that of each name */
 #define FACT_SUPERSEDED "s" /* it belongs to an older kernel, and is never updated */
 #define FACT_HELD       "h" /* the node's settings keep the waiting version away */
+#define FACT_NO_INDEX   "n" /* the node has no index, so an update may be waiting unseen */
 #define FACT_DOWNLOADED "d" /* with apt: the changelog of that version can be read */
 
 /* With apt, the images, modules and headers of a kernel have its release in their names. */

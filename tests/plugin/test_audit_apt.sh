@@ -103,6 +103,9 @@ rm "$root"/var/lib/apt/lists/*Release
 caucus scan local --skip-update-checks
 holds "a scan shows the age of an old mirror" grep 'index is [0-9]* days old' "$BOX/errors"
 
+rm "$root"/var/lib/apt/lists/*_Packages*
+audit --package client client Unknown
+
 truncate -s '<300' "$root/srv/node/var/lib/caucus/runs/$january"/*
 holds "a damaged run does not count as read" eval 'caucus report audit local --package tls | wc -l; grep damaged "$said"'
 

@@ -22,4 +22,8 @@ audit --cve CVE-2026-1003 tls Missing
 refuses 'holds back' scan local --cve CVE-2026-1003
 ask Scan Advisory=CVE-2026-1003
 check "a CVE is not taken for an advisory that has no packages" '.[-1] | .result == "failed" and (.text | test("--cve"))'
+
+rm -r "$root/var/cache/caucus/dnf"
+caucus report audit local --package plain --format json
+check "without an index, no version counts as the newest" '.[0].Clusters[0].Nodes[0].State == "Unknown"'
 [ "$failed" = 0 ]

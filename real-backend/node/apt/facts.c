@@ -26,6 +26,7 @@ struct facts {
     struct apt_policy policy;
     struct details *details;          /* by package of the state */
     const struct apt_package *kernel; /* the newest, or NULL */
+    bool has_index;
 };
 
 static void clear_facts(struct facts *facts)
@@ -217,7 +218,8 @@ static void add_row(struct strv *rows, const struct facts *facts, uint32_t index
     char time[32];
     CAU_OWNED char *source = source_of(package);
     CAU_OWNED char *flags =
-        xasprintf("%s%s%s%s%s", dpkg_unfinished(package->status) ? FACT_UNFINISHED : "",
+        xasprintf("%s%s%s%s%s%s", facts->has_index ? "" : FACT_NO_INDEX,
+                  dpkg_unfinished(package->status) ? FACT_UNFINISHED : "",
                   package == facts->kernel ? FACT_KERNEL : "",
                   is_superseded(package, facts->kernel) ? FACT_SUPERSEDED : "",
                   details->is_held ? FACT_HELD : "", details->is_downloaded ? FACT_DOWNLOADED : "");
@@ -238,6 +240,7 @@ void apt_report_facts(const struct plugin_request *request, const struct apt_opt
     why = why != NULL ? why : apt_state_read(&facts.state);
     facts.details = xcalloc(facts.state.count, sizeof *facts.details);
     facts.kernel = find_newest_kernel(&facts.state);
+    facts.has_index = facts_has_index("/var/lib/apt/lists/*_Packages*");
     bool has_cve = cau_cve_length(wire_text(asked->advisory)) > 0;
     if (why == NULL && (asked->list_waiting || has_cve)) {
         why = find_waiting(&facts, options);

@@ -46,6 +46,12 @@ static time_t read_index_date(const char *path)
     return timestamp != NULL ? strtol(timestamp + strlen("<timestamp>"), NULL, 10) : 0;
 }
 
+bool facts_has_index(const char *indexes)
+{
+    CAU_AT_END(globfree) glob_t files = {0};
+    return glob(indexes, 0, NULL, &files) == 0;
+}
+
 static cau_msec find_newest_index(const char *pattern)
 {
     CAU_AT_END(globfree) glob_t files = {0};

@@ -10,6 +10,9 @@ void facts_add_package(struct strv *rows, const char *const fields[FACT_PACKAGE_
 
 void facts_report_evidence(const char *const fields[FACT_EVIDENCE_FIELDS]);
 
+/* Returns whether some file matches the pattern. */
+bool facts_has_index(const char *indexes);
+
 /* Sends a note if even the newest index is old. `indexes` is a pattern for the repositories'
  * Release or repomd.xml files. */
 void facts_report_old_indexes(const char *indexes);

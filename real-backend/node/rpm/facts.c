@@ -7,6 +7,7 @@
 struct updates {
     struct rpm_list newer;
     struct rpm_plan plan;
+    bool are_known; /* without an index, the tools just find none */
 };
 
 static void clear_updates(struct updates *updates)
@@ -44,7 +45,7 @@ static void add_row(struct strv *rows, const struct rpm_task *task, const struct
         starts_with(package->name, "kernel") && rpm_is_kernel(&task->state, package->name);
     bool is_held = waiting != NULL && rpm_newest(&updates->plan.changes, package) == NULL;
     CAU_OWNED char *flags =
-        xasprintf("%s%s%s", is_held ? FACT_HELD : "",
+        xasprintf("%s%s%s%s", updates->are_known ? "" : FACT_NO_INDEX, is_held ? FACT_HELD : "",
                   rpm_has(&task->state.unfinished, package->id) ? FACT_UNFINISHED : "",
                   is_kernel ? FACT_KERNEL : "");
     char time[32];
@@ -85,10 +86,13 @@ void rpm_report_facts(struct rpm_task *task)
         plugin_say_failed(task->error, "%s", task->why);
         return;
     }
-    if ((asked->advisory != NULL && !task->manager->advisories(task, asked->advisory, &fixes)) ||
-        (asked->list_waiting &&
-         (!task->manager->plan(task, NULL, &updates.plan) ||
-          !task->manager->newer(task, &updates.plan, &updates.newer, &held)))) {
+    const struct rpm_manager *manager = task->manager;
+    updates.are_known =
+        facts_has_index(manager->indexes) &&
+        (asked->advisory == NULL || manager->advisories(task, asked->advisory, &fixes)) &&
+        (!asked->list_waiting || (manager->plan(task, NULL, &updates.plan) &&
+                                  manager->newer(task, &updates.plan, &updates.newer, &held)));
+    if (!updates.are_known && (asked->advisory != NULL || asked->list_waiting)) {
         plugin_say_note(FACTS_CAVEAT,
                         "no index of its repositories can be read; run `caucus scan`");
         cau_replace(&task->why, NULL);

@@ -327,6 +327,12 @@ static void judge_by_version(struct subject subject)
     subject.package->state = compare_with(&subject, least) < 0 ? FIX_MISSING : FIX_FIXED;
     subject.package->fixed = wanted;
     require(&subject, least);
+    if (question->version == NULL && subject.package->state == FIX_FIXED &&
+        fix_has_flag(subject.package, FACT_NO_INDEX)) {
+        set_verdict(
+            &subject, FIX_UNKNOWN, NULL,
+            "the node has no repository index that would show a newer one; run `caucus scan`");
+    }
 }
 
 static bool is_decided(const struct fix_package *package)
