@@ -9,7 +9,6 @@
 #include "real-backend/node/patroni/unit.h"
 #include "real-backend/node/replication/patroni.h"
 
-#include <libgen.h>
 #include <poll.h>
 
 #define TOTAL_MS   60000
@@ -31,18 +30,12 @@ static const char *find_candidate(const struct wire_request *request)
 /* Returns Patroni's reason if it has refused, or else patronictl's last message; malloc'd. */
 static char *request_switchover(const struct patroni_state *state, const char *candidate)
 {
-    const struct patroni_unit *unit = patroni_unit();
-    CAU_OWNED char *program = xstrdup(unit->program);
     STRV command = {0};
-    strv_addf(&command, "%s/patronictl", dirname(program));
-    strv_addf(&command, "--config-file=%s", unit->path);
     strv_split(&command, "switchover --force", " ");
     strv_addf(&command, "--leader=%s", state->self);
     strv_addf(&command, "--candidate=%s", candidate);
     strv_add(&command, state->scope);
-    NODE_TOOL tool;
-    patroni_run(&tool, unit, &command, REQUEST_MS);
-    return patroni_describe_failure(&tool);
+    return patroni_control(&command, REQUEST_MS);
 }
 
 /* Makes one attempt. Returns why the node may still be the leader afterwards, malloc'd. */

@@ -216,21 +216,44 @@ char *patroni_unit_state(void)
 
 /* ---- its configuration ---- */
 
-char *patroni_read_config(const struct patroni_unit *unit, char **reterr_why)
+bool patroni_run_python(struct node_tool *ret, const struct patroni_unit *unit, const char *script,
+                        const char *argument)
 {
-    CAU_OWNED char *script = node_read("%s", unit->program);
-    const char *interpreter = skip_prefix(wire_text(script), "#!");
+    CAU_OWNED char *program = node_read("%s", unit->program);
+    const char *interpreter = skip_prefix(wire_text(program), "#!");
     STRV command = {0};
     strv_split_n(&command, wire_text(interpreter), strcspn(wire_text(interpreter), "\n"), " ");
+    *ret = (struct node_tool){.status = 127};
     if (command.count == 0 || strstr(command.list[command.count - 1], "sh") != NULL) {
+        return false;
+    }
+    strv_add(&command, "-c");
+    strv_add(&command, script);
+    strv_add(&command, argument);
+    patroni_run(ret, unit, &command, TOOL_MS);
+    return true;
+}
+
+char *patroni_control(const struct strv *arguments, cau_msec limit_ms)
+{
+    const struct patroni_unit *unit = patroni_unit();
+    CAU_OWNED char *program = xstrdup(unit->program);
+    STRV command = {0};
+    strv_addf(&command, "%s/patronictl", dirname(program));
+    strv_addf(&command, "--config-file=%s", unit->path);
+    strv_add_all(&command, arguments);
+    NODE_TOOL tool;
+    patroni_run(&tool, unit, &command, limit_ms);
+    return patroni_describe_failure(&tool);
+}
+
+char *patroni_read_config(const struct patroni_unit *unit, char **reterr_why)
+{
+    NODE_TOOL tool;
+    if (!patroni_run_python(&tool, unit, print_config, unit->path)) {
         *reterr_why = xasprintf("%s is not Patroni's own Python program", unit->program);
         return NULL;
     }
-    strv_add(&command, "-c");
-    strv_add(&command, print_config);
-    strv_add(&command, unit->path);
-    NODE_TOOL tool;
-    patroni_run(&tool, unit, &command, TOOL_MS);
     if (tool.status != 0) {
         /* An error of YAML quotes a line, which may have a password. */
         bool is_yaml = strstr(wire_text(tool.errors), "\nyaml.") != NULL;

@@ -38,6 +38,13 @@ char *patroni_postgres_program(const char *name);
 void patroni_run(struct node_tool *ret, const struct patroni_unit *unit, const struct strv *command,
                  cau_msec limit_ms);
 
+/* Runs a script in Patroni's own Python, with one argument. Returns false if there is none. */
+bool patroni_run_python(struct node_tool *ret, const struct patroni_unit *unit, const char *script,
+                        const char *argument);
+
+/* Runs patronictl, whose exit code means little. Returns its last message, malloc'd. */
+char *patroni_control(const struct strv *arguments, cau_msec limit_ms);
+
 /* Returns the last line of a tool's messages without the configuration's passwords; malloc'd. */
 char *patroni_describe_failure(const struct node_tool *tool);
 

@@ -1,10 +1,9 @@
 /* See patroni.h. The connection is the one that Patroni makes itself. */
 #include "real-backend/node/replication/patroni.h"
 
-#include "real-backend/node/patroni/state.h"
+#include "real-backend/node/patroni/keys.h"
 #include "real-backend/node/patroni/unit.h"
 #include "real-backend/node/replication/client.h"
-#include "real-backend/node/replication/postgres.h"
 
 #include <ctype.h>
 
@@ -44,53 +43,47 @@ static void add_tls_settings(struct strv *environment)
     }
 }
 
-/* Appends the server's report. Without `report`, it returns the PROBLEM of this node's standby. */
-static char *query_server(struct cau_text *report)
+bool patroni_describe_server(struct postgres_server *ret)
 {
     const struct patroni_unit *unit = patroni_unit();
-    CAU_OWNED char *data = patroni_setting("postgresql.data_dir");
-    CAU_OWNED char *pid_file = node_read("%s/postmaster.pid", data);
+    struct cau_pool *pool = &ret->pool;
+    if (unit->config == NULL) {
+        return false;
+    }
+    ret->data = patroni_keep(pool, patroni_setting("postgresql.data_dir"));
     const char *lines[LINE_COUNT];
-    char *rest = pid_file;
+    char *rest = node_read("%s/postmaster.pid", ret->data);
+    cau_pool_add(pool, rest);
     for (size_t i = 0; i < LINE_COUNT; i++) {
         lines[i] = strsep(&rest, "\n");
     }
-    CAU_OWNED char *psql = patroni_postgres_program("psql");
-    CAU_OWNED char *login = setting_or(SUPERUSER "username", unit->user);
-    CAU_OWNED char *password = patroni_setting(SUPERUSER "password");
-    CAU_OWNED char *database = setting_or("postgresql.database", "postgres");
-    STRV environment = {0};
-    add_tls_settings(&environment);
-    const struct postgres_server server = {.service = PATRONI_SERVICE,
-                                           .data = data,
-                                           .user = unit->user,
-                                           .psql = psql,
-                                           .host = choose_host(lines),
-                                           .port = wire_text(lines[PORT_LINE]),
-                                           .login = login,
-                                           .password = password,
-                                           .database = database,
-                                           .libraries = "",
-                                           .environment = &environment,
-                                           .adapts_synchronous_names = true};
-    if (report == NULL) {
-        return postgres_measure_standby(&server);
-    }
-    postgres_report(&server, report);
-    return NULL;
+    ret->service = PATRONI_SERVICE;
+    ret->user = unit->user;
+    ret->psql = patroni_keep(pool, patroni_postgres_program("psql"));
+    ret->libraries = "";
+    ret->host = choose_host(lines);
+    ret->port = wire_text(lines[PORT_LINE]);
+    ret->login = patroni_keep(pool, setting_or(SUPERUSER "username", unit->user));
+    ret->password = patroni_keep(pool, patroni_setting(SUPERUSER "password"));
+    ret->database = patroni_keep(pool, setting_or("postgresql.database", "postgres"));
+    ret->adapts_synchronous_names = true;
+    add_tls_settings(&ret->environment);
+    return true;
 }
 
 void patroni_report_replication(struct cau_text *report)
 {
-    if (patroni_unit()->config != NULL) {
-        query_server(report);
+    POSTGRES_SERVER(server);
+    if (patroni_describe_server(&server)) {
+        postgres_report(&server, report);
     }
 }
 
 char *patroni_measure_self(void)
 {
-    return patroni_unit()->config != NULL ? query_server(NULL)
-                                          : xstrdup(PROBE_UNKNOWN "Patroni has no configuration");
+    POSTGRES_SERVER(server);
+    return patroni_describe_server(&server) ? postgres_measure_standby(&server)
+                                            : xstrdup(PROBE_UNKNOWN "Patroni has no configuration");
 }
 
 char *patroni_measure_standby(const char *name)

@@ -3,7 +3,10 @@
 #ifndef NODE_REPLICATION_PATRONI_H
 #define NODE_REPLICATION_PATRONI_H
 
-#include "core/util/text.h"
+#include "real-backend/node/replication/postgres.h"
+
+/* Fills an empty description. Returns false if this node has no configured Patroni. */
+bool patroni_describe_server(struct postgres_server *ret);
 
 /* Appends the lines that probe.h describes. A standby is named like its member of Patroni. */
 void patroni_report_replication(struct cau_text *report);

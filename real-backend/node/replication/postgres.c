@@ -5,6 +5,7 @@
 #include "real-backend/node/replication/postgres.h"
 
 #include "real-backend/node/replication/client.h"
+#include "real-backend/node/replication/patroni.h"
 #include "real-backend/node/replication/shutdown_proof.h"
 
 #include <ctype.h>
@@ -92,13 +93,12 @@ void postgres_begin_command(struct strv *argv, const struct postgres_server *ser
     strv_addf(argv, "LD_LIBRARY_PATH=%s", server->libraries);
 }
 
-/* The output is malloc'd; NULL with a PROBLEM in `reterr_why`. */
-static char *run_query(const struct postgres_server *server, const char *query, char **reterr_why)
+char *postgres_query(const struct postgres_server *server, const char *query, char **reterr_why)
 {
     STRV env = {0}, argv = {0};
     strv_split(&env, "PGCONNECT_TIMEOUT=5 PGAPPNAME=caucus", " ");
     strv_addf(&env, "PGPASSWORD=%s", server->password);
-    strv_add_all(&env, server->environment);
+    strv_add_all(&env, &server->environment);
     const char *const words[] = {server->psql, "-qXAtw",      "-F\t",     "--set=ON_ERROR_STOP=1",
                                  "--host",     server->host,  "--port",   server->port,
                                  "--username", server->login, "--dbname", server->database};
@@ -195,7 +195,7 @@ bool postgres_report(const struct postgres_server *server, struct cau_text *repo
     bool again = true;
     CAU_TEXT(lines);
     for (unsigned attempt = 0; again && db_await_attempt(attempt); attempt++) {
-        CAU_OWNED char *why = NULL, *output = run_query(server, query, &why);
+        CAU_OWNED char *why = NULL, *output = postgres_query(server, query, &why);
         if (output == NULL) {
             db_append_line(report, server->service, PROBE_ANY, why);
             return false;
@@ -225,7 +225,7 @@ char *postgres_measure_standby(const struct postgres_server *server)
     long version = strtol(wire_text(text), NULL, 10);
     char *problem = NULL;
     CAU_OWNED char *identity =
-        run_query(server, version < 12 ? primary_position_9 : primary_position_12, &problem);
+        postgres_query(server, version < 12 ? primary_position_9 : primary_position_12, &problem);
     char *rest = identity; /* the system's id, the timeline and the position */
     strsep(&rest, "\t");
     strsep(&rest, "\t");
@@ -233,7 +233,8 @@ char *postgres_measure_standby(const struct postgres_server *server)
     bool again = target != 0;
     for (unsigned attempt = 0; again && db_await_attempt(attempt); attempt++) {
         cau_replace(&problem, NULL);
-        CAU_OWNED char *row = run_query(server, version < 10 ? own_row_9 : own_row_10, &problem);
+        CAU_OWNED char *row =
+            postgres_query(server, version < 10 ? own_row_9 : own_row_10, &problem);
         CAU_TEXT(line);
         again = row != NULL && append_standby(&line, server->service, row, target);
         const char *verdict = strrchr(wire_text(line.data), '\t');
@@ -246,47 +247,67 @@ char *postgres_measure_standby(const struct postgres_server *server)
 
 /* ---- the drivers ---- */
 
-struct connection {
-    struct postgres_server server;
-    char *host, *psql;
-};
-
-static void connection_clear(struct connection *connection)
+void postgres_server_clear(struct postgres_server *server)
 {
-    free(connection->host);
-    free(connection->psql);
+    strv_clear(&server->environment);
+    cau_pool_done(&server->pool);
 }
 
-static struct connection describe_connection(const struct db_instance *instance)
+static void describe_server(struct postgres_server *ret, const struct db_instance *instance)
 {
     char *const *values = instance->values;
     char *host = find_host(instance);
     char *psql = xasprintf("%s%s", values[PROGRAM], instance->driver == &paf_driver ? "/psql" : "");
     /* With rep_mode=sync, the agent empties the setting when the standby stops. */
-    const struct postgres_server server = {.service = instance->service,
-                                           .data = postgres_data_directory(instance),
-                                           .user = values[USER],
-                                           .psql = psql,
-                                           .libraries = values[LIBS],
-                                           .host = host,
-                                           .port = values[PORT],
-                                           .login = values[USER],
-                                           .password = values[PASSWORD],
-                                           .database = values[DATABASE],
-                                           .adapts_synchronous_names = streq(values[MODE], "sync")};
-    return (struct connection){server, host, psql};
+    *ret = (struct postgres_server){.service = instance->service,
+                                    .data = postgres_data_directory(instance),
+                                    .user = values[USER],
+                                    .psql = psql,
+                                    .libraries = values[LIBS],
+                                    .host = host,
+                                    .port = values[PORT],
+                                    .login = values[USER],
+                                    .password = values[PASSWORD],
+                                    .database = values[DATABASE],
+                                    .adapts_synchronous_names = streq(values[MODE], "sync")};
+    cau_pool_add(&ret->pool, host);
+    cau_pool_add(&ret->pool, psql);
+}
+
+void postgres_visit_servers(enum cluster_kind kind, postgres_visitor *visit, void *context)
+{
+    CAU_AT_END(db_instances_clear) struct db_instances instances = {0};
+    POSTGRES_SERVER(of_patroni);
+    if (kind == KIND_PATRONI && patroni_describe_server(&of_patroni)) {
+        visit(&of_patroni, context);
+    } else if (kind == KIND_PACEMAKER) {
+        db_instances_discover(&instances);
+    }
+    for (uint32_t i = 0; i < instances.count; i++) {
+        struct db_instance *instance = &instances.list[i];
+        POSTGRES_SERVER(server);
+        if (instance->driver == &paf_driver || instance->driver == &pgsql_driver) {
+            db_instance_load(instance);
+        }
+        if (instance->loaded) {
+            describe_server(&server, instance);
+            visit(&server, context);
+        }
+    }
 }
 
 static bool report_postgres(const struct db_instance *instance, struct cau_text *report)
 {
-    CAU_AT_END(connection_clear) struct connection connection = describe_connection(instance);
-    return !streq(instance->values[MODE], "none") && postgres_report(&connection.server, report);
+    POSTGRES_SERVER(server);
+    describe_server(&server, instance);
+    return !streq(instance->values[MODE], "none") && postgres_report(&server, report);
 }
 
 static char *measure_postgres(const struct db_instance *instance)
 {
-    CAU_AT_END(connection_clear) struct connection connection = describe_connection(instance);
-    return postgres_measure_standby(&connection.server);
+    POSTGRES_SERVER(server);
+    describe_server(&server, instance);
+    return postgres_measure_standby(&server);
 }
 
 /* Names and defaults as in PAF 2.3 and resource-agents 4. */

@@ -15,9 +15,20 @@ struct postgres_server {
     const char *psql, *libraries;
     const char *host; /* "": psql's default */
     const char *port, *login, *password, *database;
-    const struct strv *environment; /* further variables; or NULL */
-    bool adapts_synchronous_names;  /* its manager takes a standby that stops out of that setting */
+    struct strv environment;       /* further variables */
+    struct cau_pool pool;          /* owns those texts that are not borrowed */
+    bool adapts_synchronous_names; /* its manager takes a standby that stops out of that setting */
 };
+void postgres_server_clear(struct postgres_server *server);
+#define POSTGRES_SERVER(name) CAU_AT_END(postgres_server_clear) struct postgres_server name = {0}
+
+/* Calls `visit` for each PostgreSQL that the cluster manages on this node, running or not. */
+typedef void postgres_visitor(const struct postgres_server *server, void *context);
+void postgres_visit_servers(enum cluster_kind kind, postgres_visitor *visit, void *context);
+
+/* Runs a script of psql. Returns its rows with tabs between the fields, malloc'd; or NULL, with a
+ * PROBLEM in `reterr_why`. */
+char *postgres_query(const struct postgres_server *server, const char *query, char **reterr_why);
 
 /* As db_driver.report. */
 bool postgres_report(const struct postgres_server *server, struct cau_text *report);
