@@ -143,6 +143,8 @@ const char *cau_error_detail(const struct cau_names *names, uint32_t node, uint8
                           why == CAU_WHY_UNREACHABLE_AFTER_RESTART;
     if (is_unreachable || why == CAU_WHY_NODE_LOST) {
         names->failure(names, node, CAU_FAILURE_CONNECTION, &detail, &log);
+    } else if (why == CAU_WHY_INHIBITED) {
+        names->failure(names, node, CAU_FAILURE_WORK, &detail, &log);
     }
     if (*detail == '\0' && !is_unreachable) {
         names->failure(names, node, 0, &detail, &log);

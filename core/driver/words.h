@@ -21,6 +21,8 @@ struct cau_package_change {
 /* In place of an update's id in cau_names.failure: why a member of the cluster cannot be reached.
  */
 #define CAU_FAILURE_CONNECTION UINT64_C(1)
+/* Likewise: the work in progress in its database. */
+#define CAU_FAILURE_WORK       UINT64_C(2)
 
 /* Names of this run's things, lent by whoever loaded the scenario or read the cluster. */
 struct cau_names {

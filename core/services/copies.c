@@ -162,17 +162,18 @@ static bool is_spare(const struct survey *survey, const struct cau_copy *copy)
     return copy->in_service && !copy->is_planned && service->now.running >= service->configured;
 }
 
-static bool has_skipped_writes(const struct cau_service *service, const struct cau_copy *copy)
+/* Returns whether a banned copy lacks writes that its replication will never bring. */
+static bool needs_rebuild(const struct cau_service *service, const struct cau_copy *copy)
 {
-    return (service->protection & CAU_PROTECT_REBUILD) && cau_ban_is_in_force(copy->ban) &&
-           copy->primary_changed;
+    bool was_redirected = (service->protection & CAU_PROTECT_REBUILD) && copy->primary_changed;
+    return cau_ban_is_in_force(copy->ban) && (was_redirected || copy->lacks_log);
 }
 
 /* A ban of the instance stops the copy again, even if its start was already under way. */
 static bool can_catch_up(const struct cau_service *service, const struct cau_copy *copy)
 {
     return is_running(copy) && copy->online && !copy->suspended && copy->ban != CAU_BAN_INSTANCE &&
-           !has_skipped_writes(service, copy);
+           !needs_rebuild(service, copy);
 }
 
 /* Without a measurement, the agent's score is the evidence. That can date from before the copy's
@@ -383,7 +384,7 @@ static enum cau_ban choose_ban(const struct survey *survey, const struct cau_cop
     if (record->state != CAU_COPY_OUTDATED) {
         return CAU_BAN_NONE;
     }
-    if (has_skipped_writes(survey->copies->service, copy)) {
+    if (needs_rebuild(survey->copies->service, copy)) {
         return (enum cau_ban)copy->ban;
     }
     if (must_stay_stopped(survey, copy)) {
@@ -406,7 +407,7 @@ static enum cau_ban_wait choose_wait(const struct survey *survey,
     if (!cau_ban_is_in_force(record->ban)) {
         return CAU_BAN_WAIT_NONE;
     }
-    if (has_skipped_writes(service, copy)) {
+    if (needs_rebuild(service, copy)) {
         return CAU_BAN_WAIT_REBUILD;
     }
     if (survey->primaries.online > 0 && cau_copy_sync_delay(service, copy) != CAU_NEVER) {

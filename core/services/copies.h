@@ -58,6 +58,7 @@ struct cau_copy {
     bool follows_shutdown;  /* that position was the record of a clean shutdown */
     bool failed_as_primary; /* its monitor has failed, and it is not demoted yet; `instance` is 0 */
     bool primary_changed;   /* some copy has been promoted since its ban was written */
+    bool lacks_log;         /* the primary has removed writes that this copy still needs */
     bool ban_is_legacy;     /* an earlier release wrote it, in another form */
 };
 

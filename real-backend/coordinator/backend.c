@@ -463,6 +463,11 @@ static void submit(struct cau_backend *base, const struct cau_action *action)
     }
 }
 
+const struct guard_rules *real_backend_rules(const struct real_backend *backend)
+{
+    return real_view_rules(backend->view);
+}
+
 const struct snapshot *real_backend_snapshot(const struct real_backend *backend)
 {
     return real_view_snapshot(backend->view);

@@ -10,6 +10,7 @@
 #include "core/util/strv.h"
 #include "real-backend/coordinator/ban_request.h"
 #include "real-backend/coordinator/marks/marks.h"
+#include "real-backend/coordinator/services/dependents.h"
 #include "real-backend/coordinator/services/enqueue.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 
@@ -172,6 +173,25 @@ static bool find_candidate(const struct guard *guard, const struct snapshot_node
     return streq(node->copy, guard->snapshot->patroni.leader) && (next != NULL || may_stop);
 }
 
+/* Has the node end the senders that would hold up its primary's demotion. Nobody waits for that. */
+static void watch_demotion(struct link *link, const struct op *op)
+{
+    cau_msec left = op->action.deadline - backend_now(link->backend);
+    link_send(link, &(struct wire_request){.verb = WIRE_DEMOTING, .limit_s = limit_seconds(left)});
+}
+
+/* Has the other members of Patroni keep their WAL for this one. Nobody waits for that either. */
+static void keep_wal(struct real_backend *backend, const struct snapshot_node *node)
+{
+    struct wire_request request = {.verb = WIRE_KEEP_WAL, .node = node->name, .name = node->copy};
+    for (uint32_t i = 0; node->copy != NULL && i < backend->link_count; i++) {
+        const struct snapshot_node *other = real_view_node(backend->view, i);
+        if (other != NULL && other != node && other->copy != NULL && guard_is_in_service(other)) {
+            link_send(&backend->links[i], &request);
+        }
+    }
+}
+
 /* Writes standby, note and bans. `after` is the what-if, or NULL. */
 static bool send_standby(struct real_backend *backend, struct op *op, const struct guard *guard,
                          const struct snapshot_node *node, const struct services *after)
@@ -181,10 +201,9 @@ static bool send_standby(struct real_backend *backend, struct op *op, const stru
     link->undrained = op->action.mode == CAU_PAUSE_NO_DRAIN;
     cau_replace(&link->away, xstrdup(op->away));
     if (!link->undrained && has_primary(snapshot, node->name, has_wal_senders)) {
-        cau_msec left = op->action.deadline - backend_now(backend);
-        struct wire_request request = {.verb = WIRE_DEMOTING, .limit_s = limit_seconds(left)};
-        link_send(link, &request); /* nobody waits for it: the drain is only slower without */
+        watch_demotion(link, op);
     }
+    keep_wal(backend, node);
     CAU_AT_END(ban_writes_clear) struct ban_writes bans = {0};
     if (op->action.bans_copies) {
         ban_writes_add_drain(&bans, guard, (uint32_t)(node - snapshot->nodes), after,
@@ -231,7 +250,9 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
         return true;
     }
     cau_replace(&op->handover.note, guard_note_print(&guard, node, after));
-    cau_replace(&op->away, roles_to_drain(snapshot, node));
+    bool may_return = !real_kinds[snapshot->kind].acts_on_node ||
+                      backend->options.plan->policy.failback == CAU_FAILBACK_IMMEDIATE;
+    cau_replace(&op->away, may_return ? roles_to_drain(snapshot, node) : xstrdup(""));
     bool moves = op->action.mode != CAU_PAUSE_NO_DRAIN && node->facts.standby == CAU_STANDBY_NO;
     return (moves &&
             handover_before_drain(backend, op, &guard, (uint32_t)(node - snapshot->nodes))) ||
@@ -437,6 +458,30 @@ static bool waits_for_startup(struct real_backend *backend, struct op *op)
     return true;
 }
 
+/* Returns whether the node may take Patroni's primary back now, and if so prepares its demotion. */
+static bool prepare_take_back(struct real_backend *backend, const struct op *op,
+                              const struct snapshot_node *node)
+{
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    const struct service *service = snapshot->services.list;
+    const struct service_instance *primary = service_primary(service);
+    if (primary == NULL || !guard_is_in_service(node) ||
+        !patroni_may_succeed(&snapshot->patroni,
+                             patroni_find_member(&snapshot->patroni, node->copy))) {
+        return false;
+    }
+    CAU_AT_END(guard_clear) struct guard guard;
+    guard_init(&guard, real_view_rules(backend->view), snapshot);
+    CAU_OWNED char *work = guard_find_work(&guard, primary->node);
+    CAU_OWNED char *slot = guard_find_missing_slot(&guard, service, node->name);
+    for (uint32_t i = 0; work == NULL && slot == NULL && i < backend->link_count; i++) {
+        if (real_view_node(backend->view, i) == snapshot_find_node(snapshot, primary->node)) {
+            watch_demotion(&backend->links[i], op);
+        }
+    }
+    return work == NULL && slot == NULL;
+}
+
 bool drain_resume(struct real_backend *backend, struct op *op)
 {
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
@@ -475,6 +520,12 @@ bool drain_resume(struct real_backend *backend, struct op *op)
         .clear = snapshot->constraints_left,
         .clear_failures = op->action.clear_failures && node->facts.member && node->facts.clean,
         .limit_s = limit_seconds(left)};
+    const struct wire_pair candidate = {PATRONI_CANDIDATE, node->copy};
+    if (request.failback == WIRE_FAILBACK_FORCED && node->copy != NULL && *op->away != '\0' &&
+        prepare_take_back(backend, op, node)) {
+        request.arguments = &candidate;
+        request.argument_count = 1;
+    }
     if (request.failback == WIRE_FAILBACK_FORCED && op->handover.job_count == 0 &&
         handover_before_failback(backend, op, (uint32_t)(node - snapshot->nodes))) {
         return true;

@@ -6,6 +6,7 @@
 #include "real-backend/coordinator/backend.h"
 
 #include "core/util/strv.h"
+#include "real-backend/coordinator/services/dependents.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -139,6 +140,25 @@ static void explain_connection(struct link *link, const struct snapshot_node *no
     }
 }
 
+/* Logs the work in progress for which the node's turn would wait, and keeps it as a detail. */
+static void explain_work(struct link *link, const struct guard *guard,
+                         const struct snapshot_node *node)
+{
+    CAU_OWNED char *work = guard_find_work(guard, node->name);
+    CAU_OWNED char *detail =
+        work != NULL ? xasprintf("its database has %.400s", work) : xstrdup("");
+    struct real_texts *texts = link->backend->options.texts;
+    const char *before, *log;
+    real_texts_failure(&(struct cau_names){.data = texts}, link->node, CAU_FAILURE_WORK, &before,
+                       &log);
+    if (!streq(detail, before)) {
+        real_texts_failed(texts, link->node, CAU_FAILURE_WORK, detail, NULL);
+        if (work != NULL) {
+            backend_say(link->backend, link->node, xstrdup(detail));
+        }
+    }
+}
+
 void needed_move(struct real_backend *backend)
 {
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
@@ -164,6 +184,7 @@ void needed_move(struct real_backend *backend)
         lifts_start(link, &guard, node);
         failed_units_report(link, &guard, node);
         explain_connection(link, node);
+        explain_work(link, &guard, node);
         if (!explain_failed_stop(link, node)) {
             explain(backend, link, &guard, node);
         }

@@ -104,6 +104,9 @@ void real_backend_votes_at(const struct real_backend *backend, cau_msec *ret_bef
 /* The snapshot behind the last view, or NULL. */
 const struct snapshot *real_backend_snapshot(const struct real_backend *backend);
 
+/* Returns what a guard needs beside that snapshot, such as the nodes' reports. */
+const struct guard_rules *real_backend_rules(const struct real_backend *backend);
+
 /* The cluster's marks, with the changes of this run. */
 const struct marks *real_backend_marks(const struct real_backend *backend);
 

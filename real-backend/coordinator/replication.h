@@ -22,6 +22,12 @@ bool guard_is_measured(const struct guard *guard, const struct service *service)
 enum cau_fact guard_replica_fact(const struct guard *guard, const struct service *service,
                                  const char *node);
 
+/* Does that replica need a part of the log that the primary no longer has? */
+bool guard_lacks_log(const struct guard *guard, const struct service *service, const char *node);
+
+/* Returns the name by which a primary knows the standby on that node. */
+const char *guard_standby_name(const struct guard *guard, const char *node);
+
 /* Returns why the member of a plain clone on that node cannot be spared now, as a malloc'd phrase
  * such as "has the only copy of ...", or NULL. */
 char *guard_member_need(const struct guard *guard, const struct service *service, const char *node);
@@ -34,8 +40,8 @@ char *guard_risk(const struct guard *guard, const struct service *service);
  * and have not reported a peer discovery. */
 char *guard_lone_starters(const struct guard *guard, const struct service *service);
 
-/* Returns why the writes of a measured primary cannot be stopped, or its move not be proven;
- * malloc'd, or NULL. */
+/* Returns why the writes of a measured primary cannot be stopped, its move not be proven, or a
+ * logical slot not be kept; malloc'd, or NULL. */
 char *guard_find_move_obstacle(const struct guard *guard, const struct service *service);
 
 /* Returns why a run refuses the service, and the ways out; malloc'd. */

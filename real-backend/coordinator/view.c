@@ -8,6 +8,7 @@
 #include "real-backend/coordinator/kind.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/services/copies.h"
+#include "real-backend/coordinator/services/dependents.h"
 #include "real-backend/coordinator/services/starts.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/coordinator/watch/departure.h"
@@ -598,7 +599,8 @@ static void join_facts(struct real_view *view, struct cau_view *fresh, cau_msec 
         facts->restart_needed = facts->reachable && seen->restart_needed;
         facts->kernel_failed = facts->reachable && seen->kernel_failed;
         facts->old_kernel = facts->reachable && seen->old_kernel;
-        facts->inhibited = facts->reachable && seen->inhibited;
+        CAU_OWNED char *work = in != NULL ? guard_find_work(&guard, in->name) : NULL;
+        facts->inhibited = facts->reachable && (seen->inhibited || work != NULL);
         facts->shut_down = departure_was_orderly(&seen->departure);
         facts->busy = facts->reachable && (seen->busy || seen->pending);
         facts->sbd_lost = is_sbd_lost(view, seen);

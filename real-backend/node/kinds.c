@@ -9,6 +9,7 @@
 #include "real-backend/node/copies/handover.h"
 #include "real-backend/node/copies/lift.h"
 #include "real-backend/node/look.h"
+#include "real-backend/node/patroni/keep_wal.h"
 #include "real-backend/node/patroni/store.h"
 #include "real-backend/node/patroni/turn.h"
 #include "real-backend/node/service.h"
@@ -69,6 +70,8 @@ const struct node_kind node_kinds[KIND_COUNT] = {
                               [WIRE_RESUME] = patroni_resume,
                               [WIRE_BAN] = patroni_ban,
                               [WIRE_LIFT] = patroni_lift,
+                              [WIRE_DEMOTING] = node_demoting,
+                              [WIRE_KEEP_WAL] = patroni_keep_wal,
                               [WIRE_MEASURE] = node_measure,
                               [WIRE_UPDATING] = patroni_set_excluded,
                               [WIRE_NODE_STATE] = patroni_set_node_state,

@@ -50,6 +50,7 @@ static const char *const verbs[] = {
     [WIRE_REMOVE] = "Remove",
     [WIRE_HAND_OVER] = "HandOver",
     [WIRE_LIFT] = "Lift",
+    [WIRE_KEEP_WAL] = "KeepWal",
 };
 _Static_assert(ARRAY_SIZE(verbs) == WIRE_VERBS, "a word for each verb");
 const struct cau_words wire_words_verb = {"verb", verbs, ARRAY_SIZE(verbs)};

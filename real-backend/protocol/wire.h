@@ -86,6 +86,7 @@ enum wire_verb {
     WIRE_REMOVE,      /* name: see removal.h */
     WIRE_HAND_OVER,   /* key, node, database: note WIRE_NOTE_READY; see copies/handover.h */
     WIRE_LIFT,        /* node, database, name (of the ban): see copies/lift.h */
+    WIRE_KEEP_WAL, /* node (that is about to be drained), name (its member): patroni/keep_wal.h */
     WIRE_VERBS
 };
 

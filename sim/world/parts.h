@@ -365,6 +365,9 @@ void sim_patroni_renew(struct sim_world *w);
 void sim_patroni_change_primary(struct sim_world *w);
 /* Is the key held by a replica that is no longer, or not yet, the primary? */
 bool sim_patroni_is_switching(const struct sim_world *w);
+
+/* Returns whether the run that has drained the node is to return its primary. */
+bool sim_patroni_may_fail_back(const struct sim_world *w, uint32_t node);
 void sim_patroni_free_key(struct sim_world *w);
 /* Call this just before an orderly shutdown. A primary frees the key once it has stopped. */
 void sim_patroni_shut_down(struct sim_world *w, uint32_t node);

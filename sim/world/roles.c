@@ -103,8 +103,9 @@ void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from)
 {
     struct role *r = &roles(w)[role];
 
-    /* Neither the server of a copy [SPEC 9.23] nor Patroni's primary is failed back. */
-    if (r->away_from == from || w->scenario->roles[role].copy != 0 || sim_is_patroni(w)) {
+    /* The server of a copy [SPEC 9.23] is not failed back, and Patroni's primary only on demand. */
+    if (r->away_from == from || w->scenario->roles[role].copy != 0 ||
+        (sim_is_patroni(w) && from != NONE && !sim_patroni_may_fail_back(w, from))) {
         return;
     }
     if (r->away_from != NONE) {

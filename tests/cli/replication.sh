@@ -32,6 +32,9 @@ start_session() {
 }
 stop_session() {
     [ ${#frozen[@]} = 0 ] || kill -CONT "${frozen[@]}"
+    end_session
+}
+end_session() {
     if [ -n "${session_PID-}" ]; then
         kill "$session_PID" # and its watcher ends with its pipe
         wait "$session_PID" || true

@@ -53,7 +53,7 @@ echo "ok      a node without PostgreSQL runs no tool"
 
 as_owner "$bin/initdb" -A peer -N -D "$work/primary" >/dev/null
 printf '%s\n' "listen_addresses = ''" "unix_socket_directories = '$work'" "fsync = off" "wal_keep_size = 512MB" \
-    "shared_buffers = 8MB" "wal_sender_timeout = 0" "wal_receiver_status_interval = 1" >>"$work/primary/postgresql.conf"
+    "wal_level = logical" "shared_buffers = 8MB" "wal_sender_timeout = 0" "wal_receiver_status_interval = 1" >>"$work/primary/postgresql.conf"
 start primary 5440
 postmaster=$(head -n 1 "$work/primary/postmaster.pid")
 ln -s "/proc/$postmaster" "$work/proc/"
@@ -100,6 +100,42 @@ reports "no commit waits" paf = ''
 sql 5440 "create role careful; alter role careful set synchronous_commit = remote_apply"
 reports "the commits of one role wait" paf = 'ANY 1 .*'
 
+# ---- work in progress ----
+
+configure 5440 "synchronous_standby_names = ''"
+lacks() { # WHAT SERVICE SUBJECT: sooner or later
+    local limit=$((SECONDS + 300))
+    until look && has paf node2 '' && ! has "$2" "$3" '.*'; do
+        [ $SECONDS -lt $limit ] || fail "$1: $report"
+        sleep 0.2
+    done
+    echo "ok      $1"
+}
+end_sessions() { sql "$1" "select pg_terminate_backend(pid) from pg_stat_activity where $2" >/dev/null; } # PORT CONDITION
+lacks "a quiet primary has no work in progress" paf %
+as_owner "$bin/pg_basebackup" -D - -Ft -X none -c fast -r 32k -d "host=$work port=5440" >/dev/null 2>&1 &
+reports "a base backup" paf % 'a base backup .process \d+.'
+end_sessions 5440 "application_name = 'pg_basebackup'"
+as_owner env PGAPPNAME='pgBackRest [backup]' "$bin/psql" -h "$work" -p 5441 -d postgres -c 'select pg_sleep(600)' >/dev/null 2>&1 &
+reports "a backup of a standby" demoted % 'a backup .process \d+.'
+end_sessions 5441 "application_name ~ 'pgBackRest'"
+
+sql 5440 "select pg_create_logical_replication_slot('feed', 'test_decoding')" >/dev/null
+reports "a logical slot" paf '$' feed
+as_owner "$bin/pg_recvlogical" -h "$work" -p 5440 -d postgres -S feed --start --no-loop -f "$work/feed" -s 1 -F 1 2>/dev/null &
+until [ "$(sql 5440 "select active from pg_replication_slots")" = t ]; do sleep 0.2; done
+lacks "a consumer that keeps up is no work in progress" paf %
+sender=$(sql 5440 "select active_pid from pg_replication_slots")
+freeze "$sender"
+sql 5440 "insert into t values ('unconfirmed')"
+end_session
+start_session # a new helper has not seen it keep up
+reports "a consumer that is behind" paf % 'a logical consumer that is behind .slot feed.'
+thaw
+lacks "that consumer has caught up" paf %
+end_sessions 5440 "pid = $sender"
+until sql 5440 "select pg_drop_replication_slot('feed')" >/dev/null 2>&1; do sleep 0.2; done
+
 freeze "$postmaster"
 next_report '.node.replication // "" | test("has not answered yet")'
 echo "ok      a late answer is reported unasked"
@@ -107,6 +143,14 @@ look
 has '\*' '*' 'cannot be checked: the primary has not answered yet' || fail "a primary that hangs: $report"
 thaw
 reports "a primary that hangs blocks no look" paf node2 ''
+
+as_owner "$bin/pg_ctl" -D "$work/standby" -m fast -w -t 600 stop >/dev/null
+configure 5440 "wal_keep_size = 0"
+for _ in 1 2 3; do sql 5440 "insert into t values (''); select pg_switch_wal()" >/dev/null && sql 5440 checkpoint; done
+start standby 5441
+reports "a standby that waits for WAL" demoted ']' '\d+'
+wanted=$(grep -oP '^demoted\t]\t\K.*' <<<"$report")
+[ "$wanted" -lt "$(grep -oP '^paf\t\[\t\K.*' <<<"$report")" ] || fail "the primary seems to have that WAL: $report"
 
 as_owner "$bin/pg_ctl" -D "$work/primary" -m fast -w -t 600 stop >/dev/null
 reports "a primary that is gone" paf '*' 'cannot be checked: the primary is not running'

@@ -58,6 +58,7 @@ static void set_bans(cJSON *result, const struct cau_standing *failures)
                         ban->since != 0 ? cau_word_time(ban->since, since) : NULL);
         json_set(item, "HasPrimary", cJSON_CreateBool(ban->has_primary));
         set_if_true(item, "NeedsRebuild", ban->needs_rebuild);
+        set_if_true(item, "LacksLog", ban->lacks_log);
         set_if_true(item, "Promoted", ban->is_promoted);
         if (*ban->start_role != '\0') {
             json_set_string(item, "StartRole", ban->start_role);

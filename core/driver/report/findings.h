@@ -9,7 +9,7 @@
  *     "NoWitness": true                 the closing look saw no vote of the witness
  *     "FailCounts": [{Service, Node}]   those that keep a mark from being cleared
  *     "BannedCopies": [{Service, Node, Constraint, OutdatedSince, HasPrimary,
- *                       NeedsRebuild?, Promoted?, StartRole?}]
+ *                       NeedsRebuild?, LacksLog?, Promoted?, StartRole?}]
  *     "MarkAdvice": ["..."]             the steps that clear the marks,
  *     "MarkSteps": [{Id, Nodes, ...}]   and the same as items (items.h)
  *     "StillLockedOut": ["n3"]          nodes that an earlier run has left locked out

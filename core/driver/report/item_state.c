@@ -33,6 +33,7 @@ static void add_ban(struct cau_items *items, const struct cau_banned_copy *ban)
 {
     CAU_OWNED char *since = xasprintf("%.19sZ", cau_word_time(ban->since, (char[32]){0}));
     enum cau_item_id id = ban->is_promoted     ? CAU_ITEM_BANNED_PRIMARY
+                          : ban->lacks_log     ? CAU_ITEM_LACKS_LOG
                           : ban->needs_rebuild ? CAU_ITEM_NEEDS_REBUILD
                           : ban->has_primary   ? CAU_ITEM_BAN_LEFT
                                                : CAU_ITEM_COPY_BANNED;

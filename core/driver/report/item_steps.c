@@ -84,8 +84,9 @@ void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standi
 
 static void advise_on_ban(struct cau_items *items, const struct cau_banned_copy *ban)
 {
-    if (!ban->needs_rebuild) {
-        CAU_ADD(items, CAU_ADVICE_LIFT_BAN, .node = ban->node, .service = ban->service);
+    if (!ban->needs_rebuild || ban->lacks_log) {
+        CAU_ADD(items, ban->lacks_log ? CAU_ADVICE_CLONE_COPY : CAU_ADVICE_LIFT_BAN,
+                .node = ban->node, .service = ban->service);
         return;
     }
     if (*ban->start_role != '\0') {

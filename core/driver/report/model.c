@@ -146,6 +146,7 @@ static void read_standing(struct cau_report *report, const cJSON *result)
         copy->since = dated ? since : 0;
         copy->has_primary = json_get_bool(ban, "HasPrimary");
         copy->needs_rebuild = json_get_bool(ban, "NeedsRebuild");
+        copy->lacks_log = json_get_bool(ban, "LacksLog");
         copy->is_promoted = json_get_bool(ban, "Promoted");
     }
 }

@@ -22,6 +22,7 @@ struct cau_banned_copy {
     char *start_role; /* if it needs a rebuild but may not run: the schema's promoted role; or "" */
     bool has_primary;
     bool needs_rebuild; /* it may have skipped writes */
+    bool lacks_log;     /* it needs a rebuild because the primary has removed its log */
     bool is_promoted;   /* in spite of its ban, so writes may be lost */
 };
 

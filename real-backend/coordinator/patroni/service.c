@@ -2,11 +2,14 @@
 #include "real-backend/coordinator/patroni/patroni.h"
 
 #include "core/services/agents.h"
+#include "real-backend/coordinator/services/dependents.h"
 #include "real-backend/coordinator/services/services_parse.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/node/cluster/ban.h"
 
 #define AGENT "Patroni" /* its row in agents.def */
+
+#define PRIMARY_ROLE PATRONI_SERVICE STORE_PROMOTED
 
 /* Patroni's default primary_start_timeout. No other step has a limit that Patroni enforces. */
 #define STEP_MS 300000
@@ -65,7 +68,7 @@ static enum service_role role_of(const struct patroni_state *state,
 /* Only the administrator's own tag makes a copy unfit. Ours is a ban, which is judged apart. */
 static int32_t score_of(const struct patroni_member *member)
 {
-    if (member == NULL || (member->nofailover && *member->ban == '\0')) {
+    if (member == NULL || patroni_is_replica_only(member)) {
         return SERVICE_NO_SCORE;
     }
     return member->priority < CIB_INFINITY ? (int32_t)member->priority : CIB_INFINITY;
@@ -98,7 +101,7 @@ static void add_ban(struct snapshot *snapshot, const struct snapshot_node *node,
     }
 }
 
-static void add_copy(struct snapshot *snapshot, const struct snapshot_node *node,
+static void add_copy(struct snapshot *snapshot, struct snapshot_node *node,
                      const struct store_node *entry)
 {
     const struct patroni_state *state = &snapshot->patroni;
@@ -112,7 +115,7 @@ static void add_copy(struct snapshot *snapshot, const struct snapshot_node *node
         *ARRAY_APPEND(snapshot->roles, snapshot->role_count) =
             (struct snapshot_role){.id = xstrdup(PATRONI_SERVICE),
                                    .node = xstrdup(node->name),
-                                   .home = xstrdup(""),
+                                   .home = xstrdup(role == SERVICE_PROMOTED ? PRIMARY_ROLE : ""),
                                    .promoted = role == SERVICE_PROMOTED};
         snapshot->idle &= role != SERVICE_INACTIVE || patroni_member_is_stopped(member);
     }
@@ -123,6 +126,10 @@ static void add_copy(struct snapshot *snapshot, const struct snapshot_node *node
         node->facts.standby == CAU_STANDBY_NO) {
         CAU_OWNED char *name = xasprintf(PATRONI_SERVICE "@%s", node->name);
         snapshot_add_word(&snapshot->unwell, name);
+    }
+    if (entry->gave_primary) {
+        snapshot_add_word(&node->away, PRIMARY_ROLE);
+        node->facts.roles_away = role != SERVICE_PROMOTED;
     }
     add_ban(snapshot, node, entry);
 }
@@ -145,8 +152,8 @@ static bool awaits_synchronous_standby(const struct patroni_state *state)
 
 /* ---- later ---- */
 
-/* Returns how good a successor the copy is; 0 if Patroni would not promote it. `guard` may be NULL.
- */
+/* Returns how good a successor the copy is; 0 if Patroni would not promote it. As in Patroni, its
+ * data counts most, then the primary's site, then its priority. `guard` may be NULL. */
 static int64_t rank_successor(const struct snapshot *snapshot, const struct guard *guard,
                               const struct service_instance *instance)
 {
@@ -160,9 +167,15 @@ static int64_t rank_successor(const struct snapshot *snapshot, const struct guar
         (ban != NULL && cau_ban_is_in_force((uint8_t)ban->kind))) {
         return 0;
     }
+    const struct service *service = snapshot->services.list;
+    const struct patroni_member *leader =
+        patroni_find_member(&snapshot->patroni, snapshot->patroni.leader);
+    CAU_OWNED char *slot =
+        guard != NULL ? guard_find_missing_slot(guard, service, node->name) : NULL;
     bool is_behind =
-        guard != NULL && guard_is_behind(guard, snapshot->services.list, node->name, NULL);
-    return 1 + instance->score + (is_behind ? 0 : 2 * (int64_t)CIB_INFINITY);
+        slot != NULL || (guard != NULL && guard_is_behind(guard, service, node->name, NULL));
+    bool is_local = leader != NULL && streq(wire_text(member->site), wire_text(leader->site));
+    return 1 + instance->score + (2 * is_local + 4 * !is_behind) * (int64_t)CIB_INFINITY;
 }
 
 /* Describes the service once the node `out` has been drained or the node `back` has returned.

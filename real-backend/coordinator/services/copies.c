@@ -179,6 +179,7 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
     } else if (copy.in_sync == CAU_FACT_GOOD) {
         copy.is_synchronous = guard_is_synchronous(guard, service, host->name);
     }
+    copy.lacks_log = own != NULL && guard_lacks_log(guard, service, own->node);
     copy.follows = find_predecessor(guard, service, host->name);
     copy.follows_shutdown = (service->protection & CAU_PROTECT_SHUTDOWN) != 0;
     return copy;

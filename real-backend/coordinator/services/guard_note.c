@@ -83,6 +83,10 @@ static void append_service(const struct guard *guard, uint32_t node, uint32_t in
     if (note.counts.running == 0) {
         return;
     }
+    if (patroni_is_replica_only(
+            patroni_find_member(&snapshot->patroni, snapshot->nodes[node].copy))) {
+        note.own |= CAU_INSTANCE_BEHIND; /* so it need only run again */
+    }
     CAU_TEXT(hosts);
     CAU_TEXT(lacking);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {

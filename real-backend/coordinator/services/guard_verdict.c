@@ -5,6 +5,7 @@
 #include "core/services/agents.h"
 #include "core/util/owned.h"
 #include "real-backend/coordinator/replication.h"
+#include "real-backend/coordinator/services/dependents.h"
 #include "real-backend/coordinator/services/enqueue.h"
 #include "real-backend/node/cluster/role.h"
 
@@ -33,14 +34,18 @@ bool guard_is_single(const struct snapshot *snapshot)
 
 /* ---- one service ---- */
 
-/* What the host of an instance in the what-if has now, as enum cau_instance. */
+/* What the host of an instance in the what-if has now, as enum cau_instance. A successor that lacks
+ * a logical slot is behind. */
 static uint8_t present_instance(const struct guard *guard, const struct service *service,
                                 const struct service_instance *next)
 {
     const struct service_instance *now = service_instance_on(service, next->host);
     const struct service_instance none = {
         .node = next->node, .score = SERVICE_NO_SCORE, .role = SERVICE_INACTIVE};
-    return guard_describe_instance(guard, service, now != NULL ? now : &none);
+    CAU_OWNED char *slot =
+        next->role == SERVICE_PROMOTED ? guard_find_missing_slot(guard, service, next->node) : NULL;
+    return guard_describe_instance(guard, service, now != NULL ? now : &none) |
+           (slot != NULL ? CAU_INSTANCE_BEHIND : 0);
 }
 
 /* Returns the instances that commits need, by the present primary or by the one after the drain. */
@@ -271,6 +276,13 @@ static void append_lag(const struct trial *trial, const struct service *service,
     bool moves = primary == NULL || next == NULL || strcmp(primary->node, next->node) != 0;
     bool promotes =
         moves && (next == NULL || guard_is_behind(trial->guard, service, next->node, &detail));
+    CAU_OWNED char *slot =
+        moves && !promotes ? guard_find_missing_slot(trial->guard, service, next->node) : NULL;
+    if (slot != NULL) {
+        cau_text_printf(text, "the replica of %s on %s does not have the logical slot %s yet",
+                        service->name, next->node, slot);
+        return;
+    }
     for (uint32_t i = 0; detail == NULL && i < then->instance_count; i++) {
         if (then->instances[i].role != SERVICE_PROMOTED) {
             guard_is_behind(trial->guard, service, then->instances[i].node, &detail);

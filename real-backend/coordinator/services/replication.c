@@ -4,6 +4,7 @@
 
 #include "core/driver/report/risks.h"
 #include "real-backend/coordinator/copies/database.h"
+#include "real-backend/coordinator/services/dependents.h"
 
 #include <strings.h>
 
@@ -51,6 +52,25 @@ static bool has_helper(const struct guard *guard, const char *name)
     return node != NULL && node->facts.kind == CAU_KIND_MEMBER;
 }
 
+const char *guard_standby_name(const struct guard *guard, const char *node)
+{
+    const struct snapshot_node *host = snapshot_find_node(guard->snapshot, node);
+    return host != NULL && host->copy != NULL ? host->copy : node;
+}
+
+bool guard_lacks_log(const struct guard *guard, const struct service *service, const char *node)
+{
+    const struct service_instance *primary = service_primary(service);
+    const char *report = primary != NULL ? guard_report_of(guard, primary->node) : NULL;
+    CAU_OWNED char *wanted = find_line(guard_report_of(guard, node), service, PROBE_LOG_WANTED);
+    if (wanted == NULL) {
+        return false;
+    }
+    CAU_OWNED char *kept = find_line(report, service, PROBE_LOG_KEPT);
+    CAU_OWNED char *connected = find_line(report, service, guard_standby_name(guard, node));
+    return connected == NULL && strtoull(wanted, NULL, 10) < strtoull(wire_text(kept), NULL, 10);
+}
+
 static char *problem_by_primary(const struct guard *guard, const struct service *service,
                                 const char *primary, const char *node)
 {
@@ -62,8 +82,12 @@ static char *problem_by_primary(const struct guard *guard, const struct service 
     if (report == NULL) {
         return xasprintf(PROBE_UNKNOWN "the primary's node %s does not answer", primary);
     }
-    const struct snapshot_node *host = snapshot_find_node(guard->snapshot, node);
-    const char *standby = host != NULL && host->copy != NULL ? host->copy : node;
+    if (guard_lacks_log(guard, service, node)) {
+        return xasprintf(
+            "lacks WAL that the primary has removed, so it must be cloned again (`%s`)",
+            guard->snapshot->kind == KIND_PATRONI ? "patronictl reinit" : "pg_basebackup");
+    }
+    const char *standby = guard_standby_name(guard, node);
     char *problem = replication_next(&rest, service, standby);
     /* A base backup may run under the same name, so the best line counts. */
     for (char *next; (next = replication_next(&rest, service, standby)) != NULL; free(next)) {
@@ -312,7 +336,7 @@ char *guard_find_move_obstacle(const struct guard *guard, const struct service *
     }
     if (cau_agent_evidence(service->agent) != CAU_EVIDENCE_NONE ||
         !guard_is_measured(guard, service)) {
-        return NULL;
+        return guard_describe_lost_slot(guard, service);
     }
     STRV dependents = {0};
     database_list_dependents(&dependents, &guard->snapshot->cib, service);

@@ -60,10 +60,16 @@ static bool accepts(const struct setting *setting, const char *standby)
     return false;
 }
 
-static bool is_node(const struct snapshot *snapshot, const char *standby)
+static bool accepts_node(const struct setting *setting, const struct guard *guard, const char *node)
 {
+    return accepts(setting, guard_standby_name(guard, node));
+}
+
+static bool is_node(const struct guard *guard, const char *standby)
+{
+    const struct snapshot *snapshot = guard->snapshot;
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        if (replication_names_match(snapshot->nodes[i].name, standby)) {
+        if (replication_names_match(guard_standby_name(guard, snapshot->nodes[i].name), standby)) {
             return true;
         }
     }
@@ -79,10 +85,11 @@ static bool read_setting(struct setting *ret, const struct guard *guard,
     const char *report = primary != NULL ? guard_report_of(guard, primary->node) : NULL;
     const char *own = guard_report_of(guard, node);
     CAU_OWNED char *text = replication_next(&own, service, PROBE_SYNCHRONOUS);
-    parse_setting(ret, wire_text(text));
+    /* In a synchronous mode, Patroni takes a standby that stops out of the setting. */
+    parse_setting(ret, guard->snapshot->patroni.settings.synchronous_mode ? "" : wire_text(text));
     for (char *name; (name = replication_next(&report, service, PROBE_STREAMING)) != NULL;
          free(name)) {
-        ret->needed -= ret->needed > 0 && accepts(ret, name) && !is_node(guard->snapshot, name);
+        ret->needed -= ret->needed > 0 && accepts(ret, name) && !is_node(guard, name);
     }
     return text != NULL;
 }
@@ -116,18 +123,17 @@ bool guard_is_asynchronous(const struct guard *guard, const struct service *serv
     CAU_AT_END(setting_clear) struct setting setting = {0};
     const struct service_instance *primary = service_primary(service);
     return primary != NULL && read_setting(&setting, guard, service, primary->node) &&
-           setting.needed > 0 && !accepts(&setting, node);
+           setting.needed > 0 && !accepts_node(&setting, guard, node);
 }
 
 bool guard_is_synchronous(const struct guard *guard, const struct service *service,
                           const char *node)
 {
     const struct snapshot *snapshot = guard->snapshot;
-    if (snapshot->kind == KIND_PATRONI) {
+    if (snapshot->patroni.settings.synchronous_mode) {
         const struct patroni_member *member =
-            patroni_find_member(&snapshot->patroni, snapshot_find_node(snapshot, node)->copy);
-        return snapshot->patroni.settings.synchronous_mode && member != NULL &&
-               member->is_synchronous;
+            patroni_find_member(&snapshot->patroni, guard_standby_name(guard, node));
+        return member != NULL && member->is_synchronous;
     }
     CAU_AT_END(setting_clear) struct setting setting = {0};
     const struct service_instance *primary = service_primary(service);
@@ -136,8 +142,8 @@ bool guard_is_synchronous(const struct guard *guard, const struct service *servi
     }
     uint32_t accepted = 0;
     for (uint32_t i = 0; i < service->instance_count; i++) {
-        accepted +=
-            &service->instances[i] != primary && accepts(&setting, service->instances[i].node);
+        accepted += &service->instances[i] != primary &&
+                    accepts_node(&setting, guard, service->instances[i].node);
     }
-    return accepts(&setting, node) && setting.needed >= accepted;
+    return accepts_node(&setting, guard, node) && setting.needed >= accepted;
 }

@@ -17,6 +17,10 @@ void probe_patroni_setup(const struct probe *probe)
     if (unit->name != NULL && unit->problem != NULL) {
         probe_say(probe, "", "%s", unit->problem);
     }
+    CAU_OWNED char *why = unit->problem == NULL ? patroni_try_ban() : NULL;
+    if (why != NULL) {
+        probe_say(probe, "", "its copy could not be banned from promotion: %s", why);
+    }
 }
 
 static void check_enabled(const struct probe *probe, const char *unit)

@@ -74,6 +74,7 @@ struct store_node {
     cau_msec failed_at;            /* Patroni did not start when its standby ended; or 0 */
     bool draining;                 /* its standby has begun, but PostgreSQL may still run */
     bool excluded;                 /* from all runs */
+    bool gave_primary; /* its drain has moved the primary, which a failback is to return */
 };
 
 /* A member of Patroni that etcd remembers while it is stopped. */

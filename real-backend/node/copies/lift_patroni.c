@@ -34,6 +34,9 @@ static enum cau_fact measure_self(struct node_job *job, void *context)
 {
     (void)job;
     (void)context;
+    if (patroni_is_barred()) {
+        return CAU_FACT_GOOD; /* it is never promoted, and may be delayed on purpose */
+    }
     CAU_OWNED char *problem = patroni_measure_self();
     return probe_fact_of(problem);
 }

@@ -1,7 +1,7 @@
 /* See files.h. */
 #include "real-backend/node/patroni/files.h"
 
-#include "real-backend/node/patroni/state.h"
+#include "real-backend/node/patroni/keys.h"
 #include "real-backend/node/patroni/unit.h"
 
 #include <errno.h>
@@ -16,7 +16,21 @@
 #define BLOCK_END "# End of the block of Caucus.\n"
 #define OWN_FILE  "zzz-caucus.yml" /* Patroni reads a directory in alphabetical order */
 
+#define WAS_BARRED  "# Its own tags bar this copy from promotion or from streaming.\n"
 #define WAS_RUNNING "# Patroni was running before that.\n"
+
+#define UNFIT_FILE                                                                                 \
+    "Patroni does not accept tags at the end of %s; write that file as one YAML mapping with "     \
+    "unindented keys"
+
+/* Exits with 0 if Patroni would find the ban in a copy of the file that only its own user can read.
+ * The argument is "OFFSET\nPATH\nBLOCK". */
+static const char try_block[] =
+    "import sys, tempfile; from patroni.config import Config; "
+    "offset, path, block = sys.argv[1].split('\\n', 2); text = open(path, 'rb').read(); "
+    "copy = tempfile.NamedTemporaryFile(suffix='.yml', buffering=0); "
+    "copy.write(text[:int(offset)] + block.encode(errors='surrogateescape') + text[int(offset):]); "
+    "sys.exit('" PATRONI_BAN_TAG "' not in Config(copy.name, validator=None)['tags'])";
 
 /* ---- the ban ---- */
 
@@ -37,11 +51,38 @@ static const char *find_block(const char *text, const char **ret_end)
     return end != NULL ? begin : NULL;
 }
 
+/* Returns where a new block belongs: at the end, but before YAML's document end marker. */
+static size_t find_place(const char *text)
+{
+    const char *rest = text, *line;
+    for (size_t size; next_line(&rest, &line, &size);) {
+        if (starts_with(line, "...") && strchr(" \t\r\n", line[3]) != NULL) {
+            return (size_t)(line - text);
+        }
+    }
+    return strlen(text);
+}
+
+static bool block_contains(const char *part)
+{
+    CAU_OWNED char *file = find_ban_file(), *text = node_read("%s", file);
+    const char *end, *begin = find_block(text, &end);
+    return begin != NULL && memmem(begin, (size_t)(end - begin), part, strlen(part)) != NULL;
+}
+
+bool patroni_has_block(void)
+{
+    return block_contains(BLOCK_END);
+}
+
 bool patroni_has_ban(void)
 {
-    const char *end;
-    CAU_OWNED char *file = find_ban_file(), *text = node_read("%s", file);
-    return find_block(text, &end) != NULL;
+    return block_contains(PATRONI_BAN_TAG ": ");
+}
+
+bool patroni_is_barred(void)
+{
+    return block_contains(WAS_BARRED);
 }
 
 /* Opens the file as the owner of the configuration. Another owner of its directory could point a
@@ -62,23 +103,28 @@ static int open_ban_file(const char *path)
     return fd;
 }
 
-/* Replaces what follows `offset`. The file is changed in place, so that it keeps its owner, ACL and
- * label, and a crash cannot damage what comes before. */
-static char *write_tail(const char *file, size_t offset, const char *tail)
+static bool overwrite(int fd, size_t offset, const char *tail)
+{
+    size_t size = strlen(tail);
+    errno = ENOSPC; /* for a short write */
+    return pwrite(fd, tail, size, (off_t)offset) == (ssize_t)size &&
+           ftruncate(fd, (off_t)(offset + size)) == 0 && fsync(fd) == 0;
+}
+
+/* Replaces what follows `offset` in the file's `text`. The file is changed in place, so that it
+ * keeps its owner, ACL and label, and a crash cannot damage what comes before. */
+static char *write_tail(const char *file, const char *text, size_t offset, const char *tail)
 {
     CAU_OWNED char *path = node_path("%s", file);
-    size_t size = strlen(tail);
     NODE_FD fd = open_ban_file(path);
-    errno = fd < 0 ? errno : ENOSPC; /* for a short write */
-    if (fd < 0 || pwrite(fd, tail, size, (off_t)offset) != (ssize_t)size ||
-        ftruncate(fd, (off_t)(offset + size)) < 0 || fsync(fd) < 0) {
+    if (fd < 0 || !overwrite(fd, offset, tail)) {
         char *why = xasprintf("%s cannot be written: %s", file, strerror(errno));
-        if (fd >= 0 && starts_with(tail, BLOCK_BEGIN) && ftruncate(fd, (off_t)offset) < 0) {
+        if (fd >= 0 && !overwrite(fd, offset, text + offset)) {
             cau_replace(&why, xasprintf("%s; check the end of that file", why));
         }
         return why;
     }
-    if (offset + size == 0) {
+    if (offset == 0 && *tail == '\0') {
         unlink(path); /* our own file in a directory */
     }
     CAU_OWNED char *directory = xstrdup(path);
@@ -91,53 +137,85 @@ char *patroni_remove_ban(void)
 {
     CAU_OWNED char *file = find_ban_file(), *text = node_read("%s", file);
     const char *end, *begin = find_block(text, &end);
-    return begin != NULL ? write_tail(file, (size_t)(begin - text), end) : NULL;
+    return begin != NULL ? write_tail(file, text, (size_t)(begin - text), end) : NULL;
 }
 
 /* A later key of a YAML mapping replaces an earlier one, so the block repeats the present tags. */
 static char *format_block(const char *config, const char *id)
 {
-    CAU_OWNED char *tags = node_json_text(node_json(config), "tags");
+    struct cau_json json = node_json(config);
+    CAU_OWNED char *tags = node_json_text(json, "tags");
     int size = *tags == '{' ? (int)strlen(tags) - 2 : 0;
+    bool is_barred = patroni_has_nofailover(json) || node_json_is_true(json, "tags.nostream");
     CAU_TEXT(block);
-    cau_text_printf(&block, BLOCK_BEGIN "tags: {%.*s%s" PATRONI_BAN_TAG ": ", size,
+    cau_text_printf(&block, BLOCK_BEGIN "%stags: {%.*s%s", is_barred ? WAS_BARRED : "", size,
                     size > 0 ? tags + 1 : "", size > 0 ? ", " : "");
-    cau_text_quote(&block, id);
-    cau_text_say(&block, ", nofailover: true}\n" BLOCK_END);
+    if (*id != '\0') {
+        cau_text_say(&block, PATRONI_BAN_TAG ": ");
+        cau_text_quote(&block, id);
+        cau_text_say(&block, ", nofailover: true, ");
+    }
+    cau_text_say(&block, "noloadbalance: true}\n" BLOCK_END);
     return cau_text_take(&block);
 }
 
-/* Returns whether Patroni's own reading of the configuration has a ban that nobody has waived. */
-static bool is_ban_effective(const char *config)
+/* Returns whether Patroni's own reading of the configuration has the block's tags. A ban must not
+ * have been waived. */
+static bool is_effective(const char *config, bool is_ban)
 {
-    CAU_OWNED char *id = node_json_text(node_json(config), "tags." PATRONI_BAN_TAG);
-    return *id != '\0' && node_json_is_true(node_json(config), "tags.nofailover");
+    struct cau_json json = node_json(config);
+    CAU_OWNED char *id = node_json_text(json, "tags." PATRONI_BAN_TAG);
+    return is_ban ? *id != '\0' && node_json_is_true(json, "tags.nofailover")
+                  : *id != '\0' || node_json_is_true(json, "tags.noloadbalance");
 }
 
 char *patroni_add_ban(const char *id)
 {
     char *why = NULL;
     CAU_OWNED char *config = patroni_read_config(patroni_unit(), &why);
-    if (config == NULL || is_ban_effective(config) || (why = patroni_remove_ban()) != NULL) {
+    if (config == NULL || is_effective(config, *id != '\0')) {
         return why;
     }
-    CAU_OWNED char *file = find_ban_file(), *text = node_read("%s", file);
-    if (text == NULL && errno != ENOENT) {
-        return xasprintf("%s cannot be read: %s", file, strerror(errno));
+    if (patroni_has_block()) { /* the new block must repeat only the owner's tags */
+        if ((why = patroni_remove_ban()) != NULL) {
+            return why;
+        }
+        cau_replace(&config, patroni_read_config(patroni_unit(), &why));
     }
+    CAU_OWNED char *file = find_ban_file(), *text = node_read("%s", file);
+    if (why != NULL || (text == NULL && errno != ENOENT)) {
+        return why != NULL ? why : xasprintf("%s cannot be read: %s", file, strerror(errno));
+    }
+    size_t place = find_place(wire_text(text));
     CAU_OWNED char *block = format_block(config, id), *unreadable = NULL;
-    if ((why = write_tail(file, strlen(wire_text(text)), block)) != NULL) {
+    CAU_OWNED char *tail = xasprintf("%s%s", block, wire_text(text) + place);
+    if ((why = write_tail(file, wire_text(text), place, tail)) != NULL) {
         return why;
     }
     cau_replace(&config, patroni_read_config(patroni_unit(), &unreadable));
-    if (is_ban_effective(config)) {
+    if (is_effective(config, *id != '\0')) {
         return NULL;
     }
     why = patroni_remove_ban();
-    return why != NULL ? why
-                       : xasprintf("Patroni does not accept tags at the end of %s; write that file "
-                                   "as one YAML mapping with unindented keys",
-                                   file);
+    return why != NULL ? why : xasprintf(UNFIT_FILE, file);
+}
+
+char *patroni_try_ban(void)
+{
+    const struct patroni_unit *unit = patroni_unit();
+    CAU_OWNED char *file = find_ban_file(), *text = node_read("%s", file);
+    if (text == NULL) {
+        return NULL; /* a directory gets a file of its own */
+    }
+    CAU_OWNED char *path = node_path("%s", file), *block = format_block(unit->config, "trial");
+    NODE_FD fd = open_ban_file(path);
+    if (fd < 0) {
+        return xasprintf("Patroni's %s cannot be written: %s", file, strerror(errno));
+    }
+    CAU_OWNED char *argument = xasprintf("%zu\n%s\n%s", find_place(text), file, block);
+    NODE_TOOL tool;
+    patroni_run_python(&tool, unit, try_block, argument);
+    return tool.status == 0 ? NULL : xasprintf(UNFIT_FILE, file);
 }
 
 /* ---- the hold ---- */

@@ -67,13 +67,25 @@ char *patroni_list_hosts(const struct strv *urls)
 
 /* ---- values ---- */
 
+/* Patroni takes any text for true, and such a tag overrides its priority. */
+static bool is_ruled_out(struct cau_json json, const char *tag, const char *priority)
+{
+    CAU_OWNED char *value = node_json_text(json, tag);
+    return *value != '\0' ? !streq(value, "false") && !streq(value, "0")
+                          : node_json_number(json, priority, 1) == 0;
+}
+
+bool patroni_has_nofailover(struct cau_json json)
+{
+    return is_ruled_out(json, "tags.nofailover", "tags.failover_priority");
+}
+
 static void parse_member(struct patroni_keys *keys, const char *name, const char *value)
 {
     struct cau_json json = node_json(value);
     CAU_OWNED char *api = node_json_text(json, "api_url"), *role = node_json_text(json, "role");
     CAU_OWNED char *source = node_json_text(json, "tags.replicatefrom");
     CAU_OWNED char *priority = node_json_text(json, "tags.failover_priority");
-    CAU_OWNED char *nofailover = node_json_text(json, "tags.nofailover");
     const char *url = patroni_keep(&keys->pool, node_json_text(json, "conn_url"));
     STRV urls = {0};
     strv_add(&urls, api);
@@ -86,11 +98,12 @@ static void parse_member(struct patroni_keys *keys, const char *name, const char
         .version = (uint32_t)node_json_number(json, "version", 0),
         .priority = (uint32_t)node_json_number(json, "tags.failover_priority", *priority == '\0'),
         .is_primary = streq(role, "primary") || streq(role, "master"),
-        .nosync = node_json_is_true(json, "tags.nosync"),
+        .site = patroni_keep(&keys->pool, node_json_text(json, "site")),
+        .nofailover = patroni_has_nofailover(json),
+        .nosync = is_ruled_out(json, "tags.nosync", "tags.sync_priority"),
+        .nostream = node_json_is_true(json, "tags.nostream"),
+        .noloadbalance = node_json_is_true(json, "tags.noloadbalance"),
         .replicates_elsewhere = *source != '\0'};
-    /* Patroni takes any text for true, and this tag overrides the priority. */
-    member.nofailover = *nofailover != '\0' ? !streq(nofailover, "false") && !streq(nofailover, "0")
-                                            : member.priority == 0;
     *ARRAY_APPEND(keys->state.members, keys->state.member_count) = member;
     if (streq(name, keys->state.leader)) {
         keys->primary_url = url;
@@ -130,10 +143,11 @@ static void mark_synchronous(struct patroni_state *state, const char *value)
     }
 }
 
-static bool is_due_request(const char *value)
+static void parse_request(struct patroni_keys *keys, const char *value)
 {
-    CAU_OWNED char *time = node_json_text(node_json(value), "scheduled_at");
-    return *time == '\0' && *value != '\0' && !streq(value, "{}");
+    const char *time = patroni_keep(&keys->pool, node_json_text(node_json(value), "scheduled_at"));
+    keys->state.scheduled_at = *time != '\0' ? time : NULL;
+    keys->state.is_switching = *time == '\0' && *value != '\0' && !streq(value, "{}");
 }
 
 static char *decode(struct cau_json pair, const char *field)
@@ -157,12 +171,14 @@ void patroni_keys_parse(struct patroni_keys *keys, const char *prefix, const cha
             parse_member(keys, skip_prefix(key, "members/"), value);
         } else if (streq(key, "config")) {
             keys->state.settings = parse_settings(value);
+            keys->state.slots =
+                patroni_keep(&keys->pool, node_json_text(node_json(value), "slots"));
         } else if (streq(key, "leader")) {
             keys->state.leader = value;
         } else if (streq(key, "sync")) {
             mark_synchronous(&keys->state, value);
         } else if (streq(key, "failover")) {
-            keys->state.is_switching = is_due_request(value);
+            parse_request(keys, value);
         } else if (streq(key, PATRONI_KEY)) {
             keys->document = value;
             keys->revision = node_json_number(pair, "mod_revision", 0);

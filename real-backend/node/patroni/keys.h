@@ -2,6 +2,7 @@
 #ifndef NODE_PATRONI_KEYS_H
 #define NODE_PATRONI_KEYS_H
 
+#include "real-backend/node/base/json.h"
 #include "real-backend/node/patroni/state.h"
 
 struct patroni_keys {
@@ -19,6 +20,9 @@ bool patroni_keys_read(struct patroni_keys *keys);
 
 /* Parses the output of `etcdctl get --prefix` into an empty `keys`. */
 void patroni_keys_parse(struct patroni_keys *keys, const char *prefix, const char *output);
+
+/* Returns whether the tags of a member, or of a configuration, rule out its promotion. */
+bool patroni_has_nofailover(struct cau_json json);
 
 /* Gives a malloc'd text to the pool, and returns it. */
 const char *patroni_keep(struct cau_pool *pool, char *text);

@@ -13,12 +13,15 @@ static const struct cau_field member_rows[] = {
     NEEDED(struct patroni_member, hosts, TEXT),
     NEEDED(struct patroni_member, state, TEXT),
     NEEDED(struct patroni_member, ban, TEXT),
+    PLAIN(struct patroni_member, site, TEXT),
     PLAIN(struct patroni_member, version, UINT),
     PLAIN(struct patroni_member, priority, UINT),
     PLAIN(struct patroni_member, is_primary, BOOL),
     PLAIN(struct patroni_member, is_synchronous, BOOL),
     PLAIN(struct patroni_member, nofailover, BOOL),
     PLAIN(struct patroni_member, nosync, BOOL),
+    PLAIN(struct patroni_member, nostream, BOOL),
+    PLAIN(struct patroni_member, noloadbalance, BOOL),
     PLAIN(struct patroni_member, replicates_elsewhere, BOOL),
 };
 static FIELDS(member, struct patroni_member);
@@ -48,6 +51,8 @@ static const struct cau_field state_rows[] = {
     PLAIN(struct patroni_state, problem, TEXT),
     PLAIN(struct patroni_state, scope, TEXT),
     PLAIN(struct patroni_state, self, TEXT),
+    PLAIN(struct patroni_state, scheduled_at, TEXT),
+    PLAIN(struct patroni_state, slots, TEXT),
     PLAIN(struct patroni_state, leader, TEXT),
     STRUCT(struct patroni_state, settings, settings),
     LIST(struct patroni_state, members, member, member_count),
@@ -68,10 +73,11 @@ static const struct cau_field known_member_rows[] = {
 static FIELDS(known_member, struct store_member);
 
 static const struct cau_field stored_node_rows[] = {
-    NEEDED(struct store_node, name, TEXT),    NEEDED(struct store_node, by, TEXT),
-    NEEDED(struct store_node, note, TEXT),    NEEDED(struct store_node, ban, TEXT),
-    NEEDED(struct store_node, state, TEXT),   PLAIN(struct store_node, failed_at, MSEC),
-    PLAIN(struct store_node, draining, BOOL), PLAIN(struct store_node, excluded, BOOL),
+    NEEDED(struct store_node, name, TEXT),        NEEDED(struct store_node, by, TEXT),
+    NEEDED(struct store_node, note, TEXT),        NEEDED(struct store_node, ban, TEXT),
+    NEEDED(struct store_node, state, TEXT),       PLAIN(struct store_node, failed_at, MSEC),
+    PLAIN(struct store_node, draining, BOOL),     PLAIN(struct store_node, excluded, BOOL),
+    PLAIN(struct store_node, gave_primary, BOOL),
 };
 static FIELDS(stored_node, struct store_node);
 
@@ -138,6 +144,12 @@ bool patroni_member_is_stopped(const struct patroni_member *member)
 {
     return member == NULL || streq(member->state, "stopped") || streq(member->state, "crashed") ||
            ends_with(member->state, "failed");
+}
+
+bool patroni_is_replica_only(const struct patroni_member *member)
+{
+    return member != NULL && !member->is_primary &&
+           (member->nostream || (member->nofailover && *member->ban == '\0'));
 }
 
 bool patroni_may_succeed(const struct patroni_state *state, const struct patroni_member *member)

@@ -13,22 +13,24 @@
 /* The name of a SUSPEND or RESUME for a node that cannot use the store. Another node records it. */
 #define PATRONI_RECORD_ONLY "record"
 
-/* The argument of a SUSPEND that names the primary's successor. "" stops the primary anyway. */
+/* The argument of a SUSPEND that names the primary's successor. "" stops the primary anyway. In a
+ * RESUME, it allows the failback. */
 #define PATRONI_CANDIDATE "candidate"
 
 #define PATRONI_VERSION_MIN 3
 
 struct patroni_member {
     const char *name;
-    const char *hosts;         /* see patroni_list_hosts() */
-    const char *state;         /* Patroni's own word, such as "running" */
-    const char *ban;           /* the value of PATRONI_BAN_TAG, or "" */
-    uint32_t version;          /* of Patroni: its major number */
-    uint32_t priority;         /* failover_priority */
-    bool is_primary;           /* by its own account; it may have lost the leader key */
-    bool is_synchronous;       /* Patroni lists it as a synchronous standby */
-    bool nofailover, nosync;   /* its tags */
-    bool replicates_elsewhere; /* it has the tag replicatefrom */
+    const char *hosts;   /* see patroni_list_hosts() */
+    const char *state;   /* Patroni's own word, such as "running" */
+    const char *ban;     /* the value of PATRONI_BAN_TAG, or "" */
+    const char *site;    /* from Patroni 5; or "" */
+    uint32_t version;    /* of Patroni: its major number */
+    uint32_t priority;   /* failover_priority */
+    bool is_primary;     /* by its own account; it may have lost the leader key */
+    bool is_synchronous; /* Patroni lists it as a synchronous standby */
+    bool nofailover, nosync, nostream, noloadbalance; /* its tags */
+    bool replicates_elsewhere;                        /* it has the tag replicatefrom */
 };
 
 /* A member of etcd. */
@@ -49,7 +51,9 @@ struct patroni_settings {
 struct patroni_state {
     const char *problem; /* why the rest is missing; or NULL */
     const char *scope;
-    const char *self;   /* the member that reports */
+    const char *self;         /* the member that reports */
+    const char *scheduled_at; /* the time of a scheduled switchover; or NULL */
+    const char *slots;  /* the permanent slots of the dynamic configuration, in JSON; or NULL */
     const char *leader; /* who has the leader key, or "" */
     struct patroni_settings settings;
     struct patroni_member *members;
@@ -75,6 +79,9 @@ struct store_node *patroni_find_node(const struct node_store *store, const char 
  * listed as stopped until its key expires. */
 bool patroni_member_is_running(const struct patroni_member *member);
 bool patroni_member_is_stopped(const struct patroni_member *member);
+
+/* Have its owner's tags barred this replica from promotion or from streaming? A ban hides that. */
+bool patroni_is_replica_only(const struct patroni_member *member);
 
 /* Would Patroni hand the primary over to this member? Its lag is not considered. */
 bool patroni_may_succeed(const struct patroni_state *state, const struct patroni_member *member);

@@ -32,7 +32,7 @@ static char *request_switchover(const struct patroni_state *state, const char *c
 {
     STRV command = {0};
     strv_split(&command, "switchover --force", " ");
-    strv_addf(&command, "--leader=%s", state->self);
+    strv_addf(&command, "--leader=%s", state->leader);
     strv_addf(&command, "--candidate=%s", candidate);
     strv_add(&command, state->scope);
     return patroni_control(&command, REQUEST_MS);
@@ -41,10 +41,14 @@ static char *request_switchover(const struct patroni_state *state, const char *c
 /* Makes one attempt. Returns why the node may still be the leader afterwards, malloc'd. */
 static char *try_switchover(const struct patroni_state *state, const char *candidate)
 {
+    if (state->scheduled_at != NULL) { /* Patroni would replace it */
+        return xstrdup("another switchover is scheduled");
+    }
     if (!patroni_may_succeed(state, patroni_find_member(state, candidate))) {
         return xasprintf("%s cannot take over", candidate);
     }
-    CAU_OWNED char *lag = patroni_measure_standby(candidate);
+    CAU_OWNED char *lag =
+        streq(candidate, state->self) ? patroni_measure_self() : patroni_measure_standby(candidate);
     if (*lag != '\0') {
         return xasprintf("the replica %s %s", candidate, lag);
     }
@@ -52,11 +56,10 @@ static char *try_switchover(const struct patroni_state *state, const char *candi
 }
 
 /* A successor may have the leader key and yet fail to be promoted. */
-static bool has_other_primary(const struct patroni_state *state)
+static bool has_primary(const struct patroni_state *state)
 {
     const struct patroni_member *leader = patroni_find_member(state, state->leader);
-    return patroni_member_is_running(leader) && leader->is_primary &&
-           !streq(state->leader, state->self);
+    return patroni_member_is_running(leader) && leader->is_primary;
 }
 
 /* Waits a while for the former primary to run as a replica, so that its stop interrupts no start.
@@ -70,33 +73,50 @@ static void await_restart(struct patroni_keys *keys)
     }
 }
 
-char *patroni_hand_over(const struct wire_request *request)
+/* Moves the primary to the candidate, which is this member if `returns`. Otherwise, any other
+ * primary will do. */
+static char *move_primary(struct patroni_keys *keys, const char *candidate, bool returns)
 {
-    const char *candidate = find_candidate(request);
     CAU_OWNED char *why = xstrdup("it has become the primary meanwhile");
-    PATRONI_KEYS(keys);
-    bool was_leader = false;
     cau_msec limit = clock_monotonic_ms() + TOTAL_MS, retry_at = 0;
-    while (!streq(candidate, "")) {
-        bool is_read = patroni_keys_read(&keys);
-        bool is_leader = is_read && streq(keys.state.leader, keys.state.self);
-        was_leader |= is_leader;
-        if (is_read && (!was_leader || has_other_primary(&keys.state))) {
-            break;
+    for (;;) {
+        bool is_read = patroni_keys_read(keys);
+        bool is_leader = is_read && streq(keys->state.leader, keys->state.self);
+        if (is_read && is_leader == returns && has_primary(&keys->state)) {
+            return NULL;
         }
         if (clock_monotonic_ms() >= limit || (is_leader && candidate == NULL)) {
             return xasprintf("the primary was not handed over: %s",
-                             is_read ? why : keys.state.problem);
+                             is_read ? why : keys->state.problem);
         }
-        if (is_leader && !keys.state.is_switching && clock_monotonic_ms() >= retry_at) {
-            cau_replace(&why, try_switchover(&keys.state, candidate));
+        if (is_read && is_leader != returns && *keys->state.leader != '\0' &&
+            !keys->state.is_switching && clock_monotonic_ms() >= retry_at) {
+            cau_replace(&why, try_switchover(&keys->state, candidate));
             retry_at = clock_monotonic_ms() + RETRY_MS;
         } else {
             poll(NULL, 0, POLL_MS);
         }
     }
-    if (was_leader) {
+}
+
+char *patroni_hand_over(const struct wire_request *request)
+{
+    const char *candidate = find_candidate(request);
+    PATRONI_KEYS(keys);
+    if (streq(candidate, "") ||
+        (patroni_keys_read(&keys) && !streq(keys.state.leader, keys.state.self))) {
+        return NULL;
+    }
+    char *why = move_primary(&keys, candidate, false);
+    if (why == NULL) {
         await_restart(&keys);
     }
-    return NULL;
+    return why;
+}
+
+char *patroni_take_back(const struct wire_request *request)
+{
+    const char *candidate = find_candidate(request);
+    PATRONI_KEYS(keys);
+    return candidate != NULL ? move_primary(&keys, candidate, true) : NULL;
 }

@@ -8,4 +8,8 @@
  * argument PATRONI_CANDIDATE names the successor. */
 char *patroni_hand_over(const struct wire_request *request);
 
+/* Makes this node the primary again if the RESUME names it as the candidate. The result is alike.
+ */
+char *patroni_take_back(const struct wire_request *request);
+
 #endif

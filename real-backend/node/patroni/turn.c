@@ -2,6 +2,7 @@
 #include "real-backend/node/patroni/turn.h"
 
 #include "core/util/clock.h"
+#include "real-backend/node/patroni/clients.h"
 #include "real-backend/node/patroni/files.h"
 #include "real-backend/node/patroni/keys.h"
 #include "real-backend/node/patroni/store.h"
@@ -75,6 +76,7 @@ static enum cau_result_code begin_drain(struct document *document,
     node->by = request->key;
     node->ban = request->ban_count > 0 ? wire_text(request->bans->id) : node->ban;
     node->draining = !is_record_only(request);
+    node->gave_primary = request->away_count > 0;
     return CAU_RC_OK;
 }
 
@@ -123,7 +125,8 @@ void patroni_suspend(struct node_job *job)
     }
     NODE_FD turn = take_turn();
     if (!node_must_hold(job) || fail(job, CAU_RC_FAILED, write_ban(request)) ||
-        !record(job, begin_drain) || fail(job, CAU_RC_UNKNOWN, patroni_hand_over(request)) ||
+        !record(job, begin_drain) || fail(job, CAU_RC_FAILED, patroni_drain_clients()) ||
+        fail(job, CAU_RC_UNKNOWN, patroni_hand_over(request)) ||
         fail(job, CAU_RC_UNKNOWN, stop_patroni())) {
         return;
     }
@@ -162,6 +165,7 @@ static enum cau_result_code end_standby(struct document *document,
     node->by = "";
     node->draining = false;
     node->failed_at = 0;
+    node->gave_primary = request->away_count > 0 && request->argument_count == 0; /* no failback */
     return CAU_RC_OK;
 }
 
@@ -187,6 +191,18 @@ static char *restore_ban(const struct node_job *job)
     return *id != '\0' ? patroni_add_ban(id) : NULL;
 }
 
+/* Without a ban, nothing else would return the member to the load balancers. */
+static char *remove_unbanned_block(void)
+{
+    if (!patroni_has_block() || patroni_has_ban()) {
+        return NULL;
+    }
+    char *why = patroni_remove_ban();
+    CAU_OWNED char *state = patroni_unit_state();
+    free(streq(state, "active") ? patroni_reload() : NULL);
+    return why;
+}
+
 /* A Patroni that was stopped before its drain stays so, unless a ban makes its start safe. A node
  * that cannot use the store does this part too, and another node records it. */
 void patroni_resume(struct node_job *job)
@@ -197,12 +213,16 @@ void patroni_resume(struct node_job *job)
     if (acts_here) {
         enum patroni_hold hold = patroni_read_hold();
         if (!node_must_hold(job) || fail(job, CAU_RC_FAILED, restore_ban(job)) ||
+            fail(job, CAU_RC_FAILED, remove_unbanned_block()) ||
             (hold != PATRONI_NOT_HELD && fail(job, CAU_RC_FAILED, patroni_remove_hold()))) {
             return;
         }
         bool may_retry = hold == PATRONI_HELD_STOPPED || job->request->clear_failures;
         if (hold == PATRONI_HELD_RUNNING || (may_retry && patroni_has_ban())) {
             has_failed = start_patroni();
+        }
+        if (fail(job, CAU_RC_UNKNOWN, patroni_take_back(job->request))) {
+            return;
         }
     }
     if (job->store->is_reachable()) {

@@ -1,6 +1,7 @@
 /* See patroni.h. The connection is the one that Patroni makes itself. */
 #include "real-backend/node/replication/patroni.h"
 
+#include "core/util/clock.h"
 #include "real-backend/node/patroni/keys.h"
 #include "real-backend/node/patroni/unit.h"
 #include "real-backend/node/replication/client.h"
@@ -8,6 +9,16 @@
 #include <ctype.h>
 
 #define SUPERUSER "postgresql.authentication.superuser."
+
+#define ASK_MS 10000 /* between two requests to Patroni's API, each of which starts Python */
+
+/* Prints what the other members get when they consider this one for a promotion. */
+static const char print_status[] =
+    "import sys; from patroni.config import Config; from patroni.request import PatroniRequest; "
+    "config = Config(sys.argv[1], validator=None); api = config['restapi']; "
+    "url = '%s://%s/patroni' % ('https' if api.get('certfile') else 'http', "
+    "api.get('connect_address') or api['listen']); "
+    "print(PatroniRequest(config, True).request('GET', url, timeout=2, retries=0).data.decode())";
 
 /* The lines of postmaster.pid. */
 enum { PORT_LINE = 3, SOCKET_LINE, ADDRESS_LINE, LINE_COUNT };
@@ -66,24 +77,54 @@ bool patroni_describe_server(struct postgres_server *ret)
     ret->login = patroni_keep(pool, setting_or(SUPERUSER "username", unit->user));
     ret->password = patroni_keep(pool, patroni_setting(SUPERUSER "password"));
     ret->database = patroni_keep(pool, setting_or("postgresql.database", "postgres"));
-    ret->adapts_synchronous_names = true;
     add_tls_settings(&ret->environment);
     return true;
 }
 
+/* Returns the PROBLEM for which Patroni would not promote this replica, malloc'd; or "". */
+static char *ask_patroni(void)
+{
+    NODE_TOOL tool;
+    patroni_run_python(&tool, patroni_unit(), print_status, patroni_unit()->path);
+    if (tool.status != 0) {
+        CAU_OWNED char *why = patroni_describe_failure(&tool);
+        return xasprintf(PROBE_UNKNOWN "Patroni's API does not answer (%.100s)", why);
+    }
+    return xstrdup(node_json_is_true(node_json(tool.output), "watchdog_failed")
+                       ? "cannot take over, because Patroni reports that its watchdog has failed"
+                       : "");
+}
+
 void patroni_report_replication(struct cau_text *report)
 {
+    static char *problem;
+    static cau_msec ask_at;
     POSTGRES_SERVER(server);
-    if (patroni_describe_server(&server)) {
-        postgres_report(&server, report);
+    if (!patroni_describe_server(&server) || !postgres_report(&server, report) ||
+        !postgres_is_standby(server.data)) {
+        ask_at = 0;
+        return;
+    }
+    if (clock_monotonic_ms() >= ask_at) {
+        cau_replace(&problem, ask_patroni());
+        ask_at = clock_monotonic_ms() + ASK_MS;
+    }
+    if (*problem != '\0') {
+        db_append_line(report, PATRONI_SERVICE, PROBE_LOCAL, problem);
     }
 }
 
 char *patroni_measure_self(void)
 {
     POSTGRES_SERVER(server);
-    return patroni_describe_server(&server) ? postgres_measure_standby(&server)
-                                            : xstrdup(PROBE_UNKNOWN "Patroni has no configuration");
+    if (!patroni_describe_server(&server)) {
+        return xstrdup(PROBE_UNKNOWN "Patroni has no configuration");
+    }
+    char *problem = postgres_measure_standby(&server);
+    if (*problem == '\0') {
+        cau_replace(&problem, ask_patroni());
+    }
+    return problem;
 }
 
 char *patroni_measure_standby(const char *name)

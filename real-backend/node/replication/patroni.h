@@ -14,7 +14,7 @@ void patroni_report_replication(struct cau_text *report);
 /* Returns the PROBLEM of one standby, malloc'd; "" if it is in sync. */
 char *patroni_measure_standby(const char *name);
 
-/* The same on the standby's own node. */
+/* The same on the standby's own node, where Patroni's report on its fitness counts too. */
 char *patroni_measure_self(void);
 
 #endif

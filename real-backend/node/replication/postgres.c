@@ -6,6 +6,7 @@
 
 #include "real-backend/node/replication/client.h"
 #include "real-backend/node/replication/patroni.h"
+#include "real-backend/node/replication/postgres_work.h"
 #include "real-backend/node/replication/shutdown_proof.h"
 
 #include <ctype.h>
@@ -63,6 +64,11 @@ const char *postgres_data_directory(const struct db_instance *instance)
     return instance->values[*instance->values[DATADIR] != '\0' ? DATADIR : PGDATA];
 }
 
+bool postgres_is_standby(const char *data)
+{
+    return node_has("%s/standby.signal", data) || node_has("%s/recovery.conf", data);
+}
+
 /* ---- one query ---- */
 
 /* Returns where to connect now, malloc'd; "": psql's default. */
@@ -93,7 +99,7 @@ void postgres_begin_command(struct strv *argv, const struct postgres_server *ser
     strv_addf(argv, "LD_LIBRARY_PATH=%s", server->libraries);
 }
 
-char *postgres_query(const struct postgres_server *server, const char *query, char **reterr_why)
+int postgres_run(const struct postgres_server *server, struct node_tool *tool)
 {
     STRV env = {0}, argv = {0};
     strv_split(&env, "PGCONNECT_TIMEOUT=5 PGAPPNAME=caucus", " ");
@@ -106,11 +112,17 @@ char *postgres_query(const struct postgres_server *server, const char *query, ch
     for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         strv_add(&argv, words[i]);
     }
-    NODE_TOOL tool = {.argv = (const char *const *)argv.list,
-                      .env = (const char *const *)env.list,
-                      .input = query,
-                      .limit_ms = DB_QUERY_MS};
-    int rc = node_tool_run(&tool);
+    tool->argv = (const char *const *)argv.list;
+    tool->env = (const char *const *)env.list;
+    int rc = node_tool_run(tool);
+    tool->argv = tool->env = NULL;
+    return rc;
+}
+
+char *postgres_query(const struct postgres_server *server, const char *query, char **reterr_why)
+{
+    NODE_TOOL tool = {.input = query, .limit_ms = DB_QUERY_MS};
+    int rc = postgres_run(server, &tool);
     if (rc == 0 && tool.status == 0) {
         return node_tool_take(&tool);
     }
@@ -207,6 +219,7 @@ bool postgres_report(const struct postgres_server *server, struct cau_text *repo
     if (target != 0) {
         shutdown_proof_report(report, server);
     }
+    postgres_report_work(server, report);
     return true;
 }
 

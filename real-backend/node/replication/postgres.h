@@ -7,6 +7,9 @@
 /* Returns the data directory of a loaded instance. */
 const char *postgres_data_directory(const struct db_instance *instance);
 
+/* Returns whether the server in that data directory runs, or would start, as a standby. */
+bool postgres_is_standby(const char *data);
+
 /* How to query a server. No text is NULL. */
 struct postgres_server {
     const char *service; /* for the report */
@@ -25,6 +28,9 @@ void postgres_server_clear(struct postgres_server *server);
 /* Calls `visit` for each PostgreSQL that the cluster manages on this node, running or not. */
 typedef void postgres_visitor(const struct postgres_server *server, void *context);
 void postgres_visit_servers(enum cluster_kind kind, postgres_visitor *visit, void *context);
+
+/* Runs psql on the tool's input, like node_tool_run(). */
+int postgres_run(const struct postgres_server *server, struct node_tool *tool);
 
 /* Runs a script of psql. Returns its rows with tabs between the fields, malloc'd; or NULL, with a
  * PROBLEM in `reterr_why`. */

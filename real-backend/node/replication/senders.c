@@ -2,7 +2,6 @@
  */
 #include "real-backend/node/replication/senders.h"
 
-#include "core/services/agents.h"
 #include "core/util/clock.h"
 #include "core/util/file.h"
 #include "real-backend/node/base/job.h"
@@ -17,8 +16,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #define PERIOD_MS  250
+#define LIST_MS    1000  /* between two queries for the logical senders */
+#define GRACE_MS   2000  /* of a shutdown, in which a healthy consumer confirms the rest */
 #define STOPPED_MS 15000 /* longer than the pause between a demotion's stop and start */
 
 /* ---- sockets ---- */
@@ -114,8 +117,7 @@ unsigned pg_end_stranded_senders(const char *data)
 {
     CAU_OWNED char *path = node_path("%s", data);
     struct stat about;
-    if (stat(path, &about) < 0 ||
-        !(node_has("%s/standby.signal", data) || node_has("%s/recovery.conf", data))) {
+    if (stat(path, &about) < 0 || !postgres_is_standby(data)) {
         return 0;
     }
     glob_t processes;
@@ -129,39 +131,63 @@ unsigned pg_end_stranded_senders(const char *data)
     return count;
 }
 
-/* ---- the request ---- */
-
-/* False: none of the instances is running. */
-static bool watch_instances(const struct db_instances *instances)
+/* `pids` has one number in each line. */
+static void end_senders(const char *data, const char *pids)
 {
-    bool running = false;
-    for (uint32_t i = 0; i < instances->count; i++) {
-        const struct db_instance *instance = &instances->list[i];
-        if (instance->loaded && node_has("%s/postmaster.pid", postgres_data_directory(instance))) {
-            pg_end_stranded_senders(postgres_data_directory(instance));
-            running = true;
+    CAU_OWNED char *path = node_path("%s", data);
+    struct stat about;
+    const char *line;
+    for (size_t size; stat(path, &about) == 0 && next_line(&pids, &line, &size);) {
+        pid_t pid = (pid_t)strtol(line, NULL, 10);
+        if (pid > 0 && is_sender(pid, &about)) {
+            kill(pid, SIGTERM);
         }
     }
-    return running;
 }
 
-/* Goes on until the instances have stopped, also if the coordinator dies. */
-void node_demoting(struct node_job *job)
+/* ---- the request ---- */
+
+static void watch_server(const struct postgres_server *server, cau_msec limit)
 {
-    CAU_AT_END(db_instances_clear) struct db_instances instances = {0};
-    cau_msec limit = clock_monotonic_ms() + (cau_msec)job->request->limit_s * 1000;
-    cau_msec stopped_at = clock_monotonic_ms() + STOPPED_MS;
-    db_instances_discover(&instances);
-    for (uint32_t i = 0; i < instances.count; i++) {
-        if (cau_agent_has(instances.list[i].agent, CAU_AGENT_WAL_SENDERS)) {
-            db_instance_load(&instances.list[i]);
+    static const char list_consumers[] =
+        "select active_pid from pg_replication_slots where slot_type = 'logical' and active";
+    CAU_OWNED char *consumers = NULL;
+    cau_msec now = clock_monotonic_ms(), seen_at = now, served_at = now, list_at = now;
+    for (; now < cau_msec_min(limit, seen_at + STOPPED_MS); now = clock_monotonic_ms()) {
+        CAU_OWNED char *status = node_read("%s/postmaster.pid", server->data), *why = NULL;
+        bool is_stopping = strstr(wire_text(status), "\nstopping") != NULL;
+        if (status != NULL) {
+            seen_at = now;
+            pg_end_stranded_senders(server->data);
         }
-    }
-    while (clock_monotonic_ms() < cau_msec_min(limit, stopped_at) && !node_canceled()) {
-        if (watch_instances(&instances)) {
-            stopped_at = clock_monotonic_ms() + STOPPED_MS;
+        served_at = is_stopping ? served_at : now;
+        if (now - served_at >= GRACE_MS) {
+            end_senders(server->data, wire_text(consumers));
+        } else if (status != NULL && !is_stopping && now >= list_at) {
+            char *pids = postgres_query(server, list_consumers, &why);
+            if (pids != NULL) {
+                cau_replace(&consumers, pids);
+            }
+            list_at = now + LIST_MS;
         }
         poll(NULL, 0, PERIOD_MS);
+    }
+}
+
+static void start_watch(const struct postgres_server *server, void *limit)
+{
+    if (fork() == 0) {
+        watch_server(server, *(cau_msec *)limit);
+        _exit(0);
+    }
+}
+
+/* Goes on until the servers have stopped, also if the coordinator dies. */
+void node_demoting(struct node_job *job)
+{
+    cau_msec limit = clock_monotonic_ms() + (cau_msec)job->request->limit_s * 1000;
+    postgres_visit_servers(job->kind, start_watch, &limit);
+    while (wait(NULL) > 0) {
     }
     node_say_ok(job);
 }

@@ -5,7 +5,10 @@
  * arrive, until wal_sender_timeout: a minute by default. Pacemaker promotes only after that stop.
  *
  * No commit depends on such a sender. The demotion has sent all WAL before, and the connection is
- * dead in any case. */
+ * dead in any case.
+ *
+ * A shutdown also waits without limit until each logical consumer has confirmed everything. Those
+ * senders are ended after two seconds. Their slots keep what the consumers have not confirmed. */
 #ifndef NODE_REPLICATION_SENDERS_H
 #define NODE_REPLICATION_SENDERS_H
 

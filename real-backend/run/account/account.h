@@ -38,8 +38,10 @@ void run_list_replicated(struct strv *ret, const struct snapshot *snapshot);
 bool run_has_recovered(const struct snapshot *snapshot, const struct cau_options *options,
                        const struct service *service, const char *node);
 
-/* Adds the outdated copies that a run has banned. */
-void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot);
+/* Adds the outdated copies that a run has banned. Of `reports`, only those on replication are used.
+ */
+void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot,
+                  const struct guard_rules *reports);
 
 /* Adds the fail counts on marked nodes that keep their marks from being cleared. */
 void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *snapshot,

@@ -1,6 +1,7 @@
 /* The items of the live cluster, for `caucus status`. */
 #include "core/conditions.h"
 #include "core/services/evidence.h"
+#include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/services/copies.h"
 #include "real-backend/run/account/account.h"
 #include "real-backend/run/downtime/service_tracker.h"
@@ -77,13 +78,16 @@ static void add_ban(struct cau_standing *standing, const struct guard *guard, ui
     copy->since = ban->outdated_at;
     copy->has_primary = has_primary;
     copy->needs_rebuild = needs_rebuild;
+    copy->lacks_log = guard_lacks_log(guard, &snapshot->services.list[index], host);
     copy->is_promoted = (guard_instance(guard, node, index) & CAU_INSTANCE_PROMOTED) != 0;
 }
 
-void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot)
+void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot,
+                  const struct guard_rules *reports)
 {
     CAU_AT_END(copy_tracker_clear) struct copy_tracker copies = {0};
-    const struct guard_rules rules = {.copies = &copies};
+    const struct guard_rules rules = {
+        .copies = &copies, .replication = reports->replication, .ctx = reports->ctx};
     CAU_AT_END(guard_clear) struct guard guard;
     guard_init(&guard, &rules, snapshot);
     copy_tracker_judge(&copies, &guard, run_now());
@@ -293,7 +297,9 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
     add_nodes(&standing, snapshot, facts, told, running ? NULL : marks, past);
     add_services(&standing, answer, told, &request->options);
     run_add_fail_counts(&standing, snapshot, marks, &request->options);
-    run_add_bans(&standing, snapshot);
+    RUN_GUARD guard;
+    run_guard_init(&guard, snapshot, told, &request->options);
+    run_add_bans(&standing, snapshot, &guard.rules);
     cau_items_add_state(ret, &standing);
     add_connection_errors(ret, snapshot, told);
     add_unmanaged(ret, snapshot);

@@ -121,7 +121,7 @@ int run_write_report(struct run *run)
     if (snapshot != NULL) {
         run_list_replicated(&replicated, snapshot);
         list_locked_out(&locked_out, past, snapshot);
-        run_add_bans(&failures, snapshot);
+        run_add_bans(&failures, snapshot, real_backend_rules(run->backend));
     }
     CAU_OWNED char *cluster = run_cluster_argument(&request);
     CAU_OWNED char *bare_command = format_bare_command(run, cluster);

@@ -133,8 +133,8 @@ check_step check_said, check_same_settings, check_same_files, check_same_scripts
     check_corosync_key;
 
 /* services.c: the state of the services. */
-check_step check_services_down, check_services_degraded, check_services_unmanaged, check_bans,
-    check_banned_copies, check_preferences, check_unprotected;
+check_step check_services_down, check_services_degraded, check_work, check_services_unmanaged,
+    check_bans, check_banned_copies, check_preferences, check_unprotected;
 
 /* drains.c: the guard's verdict on each node. */
 check_step check_qdevice, check_drains, check_drain_waits;

@@ -1,5 +1,6 @@
 /* The rules about the state of the services: down, degraded, unmanaged, banned. */
 #include "core/services/agents.h"
+#include "real-backend/coordinator/services/dependents.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/run/check/check.h"
 
@@ -357,6 +358,19 @@ void check_bans(struct check *check)
                        : "the constraint %s moves %s back to %s as soon as that node returns, "
                          "whatever the failback mode",
                    at->id, at->resource, at->node);
+    }
+}
+
+void check_work(struct check *check)
+{
+    EACH_NODE(i)
+    {
+        const char *node = check->snapshot->nodes[i].name;
+        CAU_OWNED char *work = guard_find_work(&check->guard.guard, node);
+        if (work != NULL && check_covers(check, i)) {
+            check_find(check, node, "", "its turn would wait now, because its database has %s",
+                       work);
+        }
     }
 }
 

@@ -577,7 +577,7 @@ int notice_write_failing(const struct run_request *request, const struct cau_opt
 {
     CAU_OWNED char *name = cau_plain_line(xstrdup(capture_name(answer)));
     CAU_STANDING standing = {0};
-    run_add_bans(&standing, &answer->snapshot);
+    run_add_bans(&standing, &answer->snapshot, &(struct guard_rules){0});
     int code = 0;
     for (uint32_t i = 0; i < options->receiver_count; i++) {
         const struct cau_hook hook = cau_hook_of(options->receivers[i]);

@@ -188,13 +188,34 @@ static bool may_race(struct sim_world *w, uint32_t role)
            sim_patroni_reaches_etcd(w, node_of(w, role));
 }
 
-/* Returns the most advanced replica that may race, however many writes it lacks; or NONE. */
+bool sim_patroni_may_fail_back(const struct sim_world *w, uint32_t node)
+{
+    uint32_t coordinator = nodes(w)[node].drained_by;
+
+    return coordinator != NONE &&
+           w->scenario->coordinators[coordinator].options.policy.failback == CAU_FAILBACK_IMMEDIATE;
+}
+
+/* Returns whether a failback asks for this former primary, and it could take over now. */
+static bool is_returning(struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+
+    return r->away_from == node_of(w, role) && nodes(w)[r->away_from].failback && r->in_sync &&
+           may_race(w, role);
+}
+
+/* Returns the replica that a failback asks for, or else the most advanced one that may race,
+ * however many writes it lacks; or NONE. */
 static uint32_t find_winner(struct sim_world *w)
 {
     const struct scenario_role *all = w->scenario->roles;
     uint32_t best = NONE;
 
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        if (is_returning(w, i)) {
+            return i;
+        }
         if (may_race(w, i) && (best == NONE || (roles(w)[i].in_sync != roles(w)[best].in_sync
                                                     ? roles(w)[i].in_sync
                                                     : all[i].score > all[best].score))) {
@@ -233,6 +254,10 @@ void sim_patroni_change_primary(struct sim_world *w)
     uint32_t leader = w->patroni.leader;
 
     if (leader != NONE && roles(w)[leader].phase != REPLICA_UNPROMOTED) {
+        roles(w)[leader].yields = false;
+        for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+            roles(w)[leader].yields |= i != leader && is_returning(w, i);
+        }
         if (may_hand_over(w, leader)) {
             sim_promotion_demote(w, leader);
         }

@@ -49,3 +49,8 @@ check_messages() { # NAME
     expect_no_pacemaker "$work/$1"/{talk,summary,status,records,run/report.json,run/report.html}
     check_replay "$work/$1/run"
 }
+ctl() { on node1 patronictl -c /etc/patroni/config.yml "$@"; }
+is() { [ "$("${@:2}" 2>/dev/null)" = "$1" ]; } # OUTPUT COMMAND...
+expect_text() { # PATTERN FILE
+    grep -qE -e "$1" "$2" || fail "no '$1' in $2: $(cat "$2")"
+}

@@ -1,7 +1,9 @@
 /* Snapshots of Patroni clusters, from keys as Patroni 3 and 4 write them, and the guard's verdicts.
  */
 #include "real-backend/coordinator/kind.h"
+#include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/services/copies.h"
+#include "real-backend/coordinator/services/dependents.h"
 #include "real-backend/node/patroni/keys.h"
 #include "tests/lib/unit.h"
 
@@ -25,20 +27,26 @@
 #define ENTRY(by, rest)                                                                            \
     "{\"name\":\"pg2\",\"note\":\"\",\"state\":\"\",\"by\":\"" by "\",\"ban\":\"" BAN "\"" rest "}"
 
+#define LINE(subject, value) "postgresql\t" subject "\t" value "\n"
+#define ANY_REPLICA LINE("*", "is not connected to the primary")
+#define IN_SYNC ANY_REPLICA LINE("pg2", "") LINE("pg3", "")
+
 /* The values of the keys; NULL leaves a key out. By default, each pgN has a healthy etcd member. */
 struct cluster {
-    const char *store, *config, *leader, *members[3], *sync;
+    const char *store, *config, *leader, *members[3], *sync, *failover;
     struct patroni_voter voters[3];
 };
 
 static struct snapshot snapshot;
 static struct guard guard;
 static const char *report; /* of the primary's node */
+static const char *replica_reports[2];
 
 static const char *report_of(const void *ctx, const char *node)
 {
     (void)ctx;
-    return streq(snapshot_find_node(&snapshot, node)->copy, "pg1") ? report : "";
+    const char *copy = snapshot_find_node(&snapshot, node)->copy;
+    return streq(copy, "pg1") ? report : wire_text(replica_reports[streq(copy, "pg3")]);
 }
 
 static void append_key(struct cau_text *list, const char *key, const char *value)
@@ -65,6 +73,7 @@ static int read_cluster(struct cluster cluster)
     CAU_TEXT(list);
     append_key(&list, PATRONI_KEY, cluster.store);
     append_key(&list, "config", cluster.config);
+    append_key(&list, "failover", cluster.failover);
     append_key(&list, "leader", cluster.leader);
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         CAU_OWNED char *key = xasprintf("members/%s", names[i]);
@@ -93,8 +102,8 @@ static int read_cluster(struct cluster cluster)
 
 static struct cluster healthy(void)
 {
-    report =
-        "postgresql\t*\tis not connected to the primary\npostgresql\tpg2\t\npostgresql\tpg3\t\n";
+    report = IN_SYNC;
+    replica_reports[0] = replica_reports[1] = LINE("=", "");
     return (struct cluster){.leader = "pg1",
                             .members = {MEMBER("10.0.0.1", PRIMARY), MEMBER("10.0.0.2", REPLICA),
                                         MEMBER("10.0.0.3", REPLICA)}};
@@ -173,6 +182,111 @@ static void test_synchronous(void)
     clear();
 }
 
+static void test_own_synchronous_names(void)
+{
+    struct cluster cluster = healthy();
+    cluster.voters[1] = (struct patroni_voter){"etcd2", "10.0.0.2", .is_healthy = true};
+    report = IN_SYNC LINE("=", "pg2") LINE("+", "pg2");
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    expect_drain("etcd2", CAU_WHY_TOO_FEW_INSTANCES, "pg1");
+    expect_drain("pg3", CAU_WHY_NONE, "pg1");
+    cluster.config = "{\"synchronous_mode\":true}"; /* Patroni then chooses another */
+    cluster.sync = "{\"leader\":\"pg1\",\"sync_standby\":\"pg2\"}";
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    expect_drain("etcd2", CAU_WHY_NONE, "pg1");
+    clear();
+}
+
+static void test_no_synchronous_candidate(void)
+{
+    struct cluster cluster = healthy();
+    cluster.config = "{\"synchronous_mode\":true}";
+    cluster.members[1] = MEMBER("10.0.0.2", REPLICA ",\"tags\":{\"sync_priority\":0}");
+    cluster.members[2] = MEMBER("10.0.0.3", REPLICA ",\"tags\":{\"nosync\":true}");
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    CU_ASSERT(snapshot.idle);
+    clear();
+}
+
+static void test_site(void)
+{
+    struct cluster cluster = healthy();
+    cluster.members[0] = MEMBER("10.0.0.1", PRIMARY ",\"site\":\"a\"");
+    cluster.members[1] =
+        MEMBER("10.0.0.2", REPLICA ",\"site\":\"b\",\"tags\":{\"failover_priority\":9}");
+    cluster.members[2] = MEMBER("10.0.0.3", REPLICA ",\"site\":\"a\"");
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    expect_drain("pg1", CAU_WHY_NONE, "pg3");
+    replica_reports[1] = LINE(".", "cannot take over");
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    expect_drain("pg1", CAU_WHY_NONE, "pg2");
+    clear();
+}
+
+static void expect_work(const char *node, const char *start)
+{
+    CAU_OWNED char *work = guard_find_work(&guard, node);
+    CU_ASSERT(start != NULL ? starts_with(wire_text(work), start) : work == NULL);
+}
+
+static void test_work(void)
+{
+    struct cluster cluster = healthy();
+    replica_reports[0] = LINE("%", "a backup");
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    expect_work("pg1", "a backup on pg2");
+    expect_work("pg2", "a backup");
+    expect_work("pg3", NULL);
+    cluster = healthy();
+    cluster.failover = "{\"leader\":\"pg1\",\"scheduled_at\":\"2030-01-01T03:00:00+00:00\"}";
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    CU_ASSERT(snapshot.idle);
+    expect_work("pg1", "a switchover that is scheduled for 2030-01-01");
+    expect_work("pg2", NULL);
+    clear();
+}
+
+static void test_logical_slots(void)
+{
+    struct cluster cluster = healthy();
+    report = IN_SYNC LINE("$", "feed");
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    expect_drain("pg1", CAU_WHY_UNPROTECTED, "pg2");
+    expect_drain("pg2", CAU_WHY_NONE, "pg1");
+    cluster.config = "{\"slots\":{\"feed\":{\"type\":\"logical\"}}}";
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    expect_drain("pg1", CAU_WHY_REPLICA_BEHIND, "pg2");
+    replica_reports[1] = LINE("=", "") LINE("$", "feed");
+    cluster.config = NULL;
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    expect_drain("pg1", CAU_WHY_NONE, "pg3");
+    clear();
+}
+
+static enum cau_ban_wait wait_of_pg2(struct cluster cluster)
+{
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    CAU_OWNED struct cau_copy *list = guard_copies(&guard, 0);
+    struct cau_copy_record records[3] = {0};
+    cau_copies_update(records, &(struct cau_copies){&guard.rows[0], list, 3}, 1000);
+    return records[1].wait;
+}
+
+static void test_missing_wal(void)
+{
+    struct cluster cluster = healthy();
+    cluster.members[1] = MEMBER("10.0.0.2", BANNED("true"));
+    cluster.store = STORE("", ENTRY("", ""));
+    report = ANY_REPLICA LINE("[", "2000");
+    replica_reports[0] = LINE("]", "2000");
+    CU_ASSERT_EQUAL(wait_of_pg2(cluster), CAU_BAN_WAIT_CATCH_UP);
+    replica_reports[0] = LINE("]", "1999");
+    CU_ASSERT_EQUAL(wait_of_pg2(cluster), CAU_BAN_WAIT_REBUILD);
+    report = ANY_REPLICA LINE("[", "2000") LINE("pg2", "is catching up");
+    CU_ASSERT_EQUAL(wait_of_pg2(cluster), CAU_BAN_WAIT_CATCH_UP);
+    clear();
+}
+
 static const struct ban *find_ban(void)
 {
     const struct ban *ban = bans_find(&snapshot.bans, PATRONI_SERVICE, "pg2");
@@ -243,6 +357,12 @@ static const struct unit_test tests[] = {
     {"a dead member of etcd", test_dead_etcd},
     {"the successor", test_successor},
     {"synchronous modes", test_synchronous},
+    {"the owner's synchronous_standby_names", test_own_synchronous_names},
+    {"no member may be synchronous", test_no_synchronous_candidate},
+    {"the successor's site and fitness", test_site},
+    {"work in progress", test_work},
+    {"logical slots", test_logical_slots},
+    {"a replica that lacks WAL", test_missing_wal},
     {"bans", test_bans},
     {"a drained node", test_drained},
     {"a ban outlives the store", test_ban_outlives_the_store},

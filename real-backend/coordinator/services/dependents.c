@@ -1,0 +1,104 @@
+/* See dependents.h. */
+#include "real-backend/coordinator/services/dependents.h"
+
+#include "real-backend/coordinator/replication.h"
+#include "real-backend/node/base/json.h"
+
+static void append_work(struct cau_text *text, const struct guard *guard,
+                        const struct service *service, const char *node, const char *drained)
+{
+    const char *report = guard_report_of(guard, node);
+    for (char *work; (work = replication_next(&report, service, PROBE_WORK)) != NULL; free(work)) {
+        cau_text_item(text, ", ", "%s", work);
+        if (!streq(node, drained)) {
+            cau_text_printf(text, " on %s", node);
+        }
+    }
+}
+
+char *guard_find_work(const struct guard *guard, const char *node)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    CAU_TEXT(text);
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        const struct service_instance *primary = service_primary(service);
+        bool is_primary = primary != NULL && streq(primary->node, node);
+        /* A promotion ends a replica's backup too. */
+        for (uint32_t k = 0; service->promotable && k < service->instance_count; k++) {
+            if (is_primary || streq(service->instances[k].node, node)) {
+                append_work(&text, guard, service, service->instances[k].node, node);
+            }
+        }
+        if (is_primary && snapshot->patroni.scheduled_at != NULL) {
+            cau_text_item(&text, ", ",
+                          "a switchover that is scheduled for %s (`patronictl flush` deletes it)",
+                          snapshot->patroni.scheduled_at);
+        }
+    }
+    return text.size > 0 ? cau_text_take(&text) : NULL;
+}
+
+static bool has_slot(const char *report, const struct service *service, const char *slot)
+{
+    bool found = false;
+    for (char *own; (own = replication_next(&report, service, PROBE_SLOT)) != NULL; free(own)) {
+        found |= streq(own, slot);
+    }
+    return found;
+}
+
+/* Patroni copies its permanent slots to each replica, but only while that has no ban. */
+static bool is_copied(const struct snapshot *snapshot, const char *slot)
+{
+    CAU_OWNED char *setting = node_json_text(node_json(snapshot->patroni.slots), slot);
+    return *setting != '\0';
+}
+
+static char *find_slot(const struct guard *guard, const struct service *service, const char *node,
+                       bool skips_copied)
+{
+    const struct service_instance *primary = service_primary(service);
+    const char *report = primary != NULL ? guard_report_of(guard, primary->node) : NULL;
+    for (char *slot; (slot = replication_next(&report, service, PROBE_SLOT)) != NULL; free(slot)) {
+        if (!has_slot(guard_report_of(guard, node), service, slot) &&
+            !(skips_copied && is_copied(guard->snapshot, slot))) {
+            return slot;
+        }
+    }
+    return NULL;
+}
+
+char *guard_find_missing_slot(const struct guard *guard, const struct service *service,
+                              const char *node)
+{
+    bool may_lose = guard->rows[service - guard->snapshot->services.list].may_lose_writes;
+    return may_lose ? NULL : find_slot(guard, service, node, false);
+}
+
+char *guard_describe_lost_slot(const struct guard *guard, const struct service *service)
+{
+    const char *lacking = NULL;
+    CAU_OWNED char *slot = NULL;
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        const struct service_instance *replica = &service->instances[i];
+        const char *report = guard_report_of(guard, replica->node);
+        CAU_OWNED char *answer = replication_next(&report, service, PROBE_SYNCHRONOUS);
+        if (replica->role == SERVICE_UNPROMOTED && answer != NULL) {
+            cau_replace(&slot, find_slot(guard, service, replica->node, true));
+            lacking = replica->node;
+            if (slot == NULL) {
+                return NULL;
+            }
+        }
+    }
+    return slot != NULL
+               ? xasprintf(
+                     "the replica on %s lacks the logical slot %s, whose consumer would miss "
+                     "changes (%s)",
+                     lacking, slot,
+                     guard->snapshot->kind == KIND_PATRONI
+                         ? "Patroni copies a slot that `patronictl edit-config` lists under slots"
+                         : "from version 17, PostgreSQL can copy it: see sync_replication_slots")
+               : NULL;
+}
