@@ -29,7 +29,7 @@ enum cau_agent_trait {
     CAU_AGENT_LOCK_FILE = 1 << 5,
     /* A former primary rejoins by itself only with `AUTOMATED_REGISTER`. */
     CAU_AGENT_HANA = 1 << 6,
-    /* Caucus terminates the stranded WAL senders of a demoted primary. */
+    /* Caucus ends the WAL senders that would hold up the stop of a demoted primary. */
     CAU_AGENT_WAL_SENDERS = 1 << 7,
     /* ERS has the only copy of the locks of ASCS, so no drain may stop both at once. */
     CAU_AGENT_ENQUEUE = 1 << 8,

@@ -240,8 +240,13 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
         free(verdict.message);
         return true;
     }
+    /* Work that has begun since the node was admitted [SPEC 2.16]. */
+    CAU_OWNED char *work = is_guarded(op, node) ? guard_find_work(&guard, node->name) : NULL;
+    if (verdict.message == NULL && work != NULL) {
+        verdict.message = xasprintf("its database has %s", work);
+    }
     needed_set_detail(backend, link, wire_text(verdict.message));
-    if (verdict.why != CAU_WHY_NONE) {
+    if (verdict.message != NULL) {
         CAU_OWNED char *message = verdict.message;
         backend_say(backend, link->node, xasprintf("is not suspended: %s", message));
         op->result.why = verdict.why;

@@ -6,7 +6,7 @@
 #include "real-backend/node/replication/postgres.h"
 
 /* A transaction on a primary is work in progress once it is this old. */
-#define POSTGRES_OLD_TRANSACTION_MS 60000
+#define POSTGRES_OLD_TRANSACTION_MS 15000
 
 /* A consumer must confirm a position within this time. Some confirm only once a minute. */
 #define POSTGRES_CONSUMER_MS 75000

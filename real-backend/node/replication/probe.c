@@ -202,7 +202,7 @@ void replication_probe_request(struct replication_probe *probe)
         start_worker(probe);
     }
     if (probe->worker != 0) {
-        bool slow = probe->waits_for_slow && db_is_running(true);
+        bool slow = probe->waits_for_slow && (probe->of_patroni || db_is_running(true));
         probe->requested++;
         probe->deadline = clock_monotonic_ms() + (slow ? SLOW_TIMEOUT_MS : TIMEOUT_MS);
         send(probe->socket, &probe->requested, sizeof probe->requested,

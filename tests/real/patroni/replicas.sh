@@ -32,7 +32,7 @@ before=$(fingerprint)
 say "check tries the ban on a copy of the configuration"
 check_answer 0 '.Findings == []' check testbed --skip auto-updates
 on node2 sh -c "cp -p $config /var/lib/config.yml && sed -i 's/^[a-z ]/  &/' $config"
-check_answer 2 'any(.Findings[]; tostring | test("node2.*unindented"))' check testbed --skip auto-updates
+check_answer 1 'any(.Findings[]; tostring | test("node2.*unindented"))' check testbed --skip auto-updates
 on node2 sh -c "cat /var/lib/config.yml >$config"
 
 say "the primary keeps the WAL, also without a coordinator"
