@@ -55,25 +55,43 @@ static bool is_copied(const struct snapshot *snapshot, const char *slot)
     return *setting != '\0';
 }
 
+enum { COPIED = 1, NOT_COPIED = 2 };
+
+/* Returns a slot of the primary that the replica lacks, and that is of one of these kinds. */
 static char *find_slot(const struct guard *guard, const struct service *service, const char *node,
-                       bool skips_copied)
+                       unsigned kinds)
 {
     const struct service_instance *primary = service_primary(service);
     const char *report = primary != NULL ? guard_report_of(guard, primary->node) : NULL;
     for (char *slot; (slot = replication_next(&report, service, PROBE_SLOT)) != NULL; free(slot)) {
         if (!has_slot(guard_report_of(guard, node), service, slot) &&
-            !(skips_copied && is_copied(guard->snapshot, slot))) {
+            (kinds & (is_copied(guard->snapshot, slot) ? COPIED : NOT_COPIED))) {
             return slot;
         }
     }
     return NULL;
 }
 
+static bool may_lose_slots(const struct guard *guard, const struct service *service)
+{
+    return guard->rows[service - guard->snapshot->services.list].may_lose_writes;
+}
+
 char *guard_find_missing_slot(const struct guard *guard, const struct service *service,
                               const char *node)
 {
-    bool may_lose = guard->rows[service - guard->snapshot->services.list].may_lose_writes;
-    return may_lose ? NULL : find_slot(guard, service, node, false);
+    return may_lose_slots(guard, service) ? NULL
+                                          : find_slot(guard, service, node, COPIED | NOT_COPIED);
+}
+
+char *guard_find_awaited_slot(const struct guard *guard, const struct service *service,
+                              const char *node)
+{
+    const struct patroni_member *member =
+        patroni_find_member(&guard->snapshot->patroni, guard_standby_name(guard, node));
+    return member == NULL || member->nofailover || may_lose_slots(guard, service)
+               ? NULL
+               : find_slot(guard, service, node, COPIED);
 }
 
 char *guard_describe_lost_slot(const struct guard *guard, const struct service *service)
@@ -85,7 +103,7 @@ char *guard_describe_lost_slot(const struct guard *guard, const struct service *
         const char *report = guard_report_of(guard, replica->node);
         CAU_OWNED char *answer = replication_next(&report, service, PROBE_SYNCHRONOUS);
         if (replica->role == SERVICE_UNPROMOTED && answer != NULL) {
-            cau_replace(&slot, find_slot(guard, service, replica->node, true));
+            cau_replace(&slot, find_slot(guard, service, replica->node, NOT_COPIED));
             lacking = replica->node;
             if (slot == NULL) {
                 return NULL;

@@ -13,6 +13,10 @@ char *guard_find_work(const struct guard *guard, const char *node);
 char *guard_find_missing_slot(const struct guard *guard, const struct service *service,
                               const char *node);
 
+/* The same, but only a slot that the cluster's manager is about to copy there. */
+char *guard_find_awaited_slot(const struct guard *guard, const struct service *service,
+                              const char *node);
+
 /* Describes a logical slot for lack of which no replica could take over, and that nothing is going
  * to copy, malloc'd; or NULL. */
 char *guard_describe_lost_slot(const struct guard *guard, const struct service *service);

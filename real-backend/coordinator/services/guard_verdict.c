@@ -279,7 +279,7 @@ static void append_lag(const struct trial *trial, const struct service *service,
     CAU_OWNED char *slot =
         moves && !promotes ? guard_find_missing_slot(trial->guard, service, next->node) : NULL;
     if (slot != NULL) {
-        cau_text_printf(text, "the replica of %s on %s does not have the logical slot %s yet",
+        cau_text_printf(text, "the replica of %s on %s lacks the logical slot %s",
                         service->name, next->node, slot);
         return;
     }

@@ -239,6 +239,10 @@ bool guard_is_behind(const struct guard *guard, const struct service *service, c
         return false;
     }
     CAU_OWNED char *problem = find_problem(guard, service, node);
+    CAU_OWNED char *slot = *problem == '\0' ? guard_find_awaited_slot(guard, service, node) : NULL;
+    if (slot != NULL) {
+        cau_replace(&problem, xasprintf("does not have the logical slot %s yet", slot));
+    }
     bool measured = !starts_with(problem, PROBE_UNABLE) || is_noted_as_measured(guard, service);
     bool behind = cau_fact_blocks(probe_fact_of(problem), measured);
     if (behind && ret_detail != NULL) {

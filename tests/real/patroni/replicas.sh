@@ -47,8 +47,6 @@ until_true 60 "the slot for node2 stays" is 0 slots '^caucus'
 say "a replica that lacks WAL is named with its remedy"
 begin_slow_turn lost
 sql_on node1 "select pg_terminate_backend(active_pid) from pg_replication_slots where temporary" >/dev/null
-ctl edit-config --force -s postgresql.use_slots=false >/dev/null
-until_true 60 "slots remain" is 0 slots ''
 write_wal && write_wal
 on node2 rm /var/lib/slow
 run_wait "$pid"

@@ -256,6 +256,7 @@ static void test_logical_slots(void)
     cluster.config = "{\"slots\":{\"feed\":{\"type\":\"logical\"}}}";
     CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
     expect_drain("pg1", CAU_WHY_REPLICA_BEHIND, "pg2");
+    CU_ASSERT(guard_is_behind(&guard, snapshot.services.list, "pg2", NULL));
     replica_reports[1] = LINE("=", "") LINE("$", "feed");
     cluster.config = NULL;
     CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
