@@ -40,6 +40,7 @@ enum cau_ban_wait {
     CAU_BAN_WAIT_CATCH_UP,
     CAU_BAN_WAIT_LIFT,    /* it has caught up, so its node is about to lift the ban */
     CAU_BAN_WAIT_REBUILD, /* it has skipped writes, so only a person can repair it */
+    CAU_BAN_WAIT_CLONE,   /* the same, because its primary has removed the log that it needs */
 };
 
 struct cau_node_facts {

@@ -263,7 +263,7 @@ enum cau_reason cau_recovery_obstacle(const struct cau_core *core, const struct 
     if (core->unclean_count > (uint32_t)!node->facts.clean) {
         return CAU_WHY_OTHER_NODE_UNCLEAN;
     }
-    if (node->facts.ban_wait == CAU_BAN_WAIT_REBUILD) {
+    if (node->facts.ban_wait >= CAU_BAN_WAIT_REBUILD) {
         return CAU_WHY_COPY_NEEDS_REBUILD;
     }
     if (node->facts.ban_due != 0 && core->bans.refused) {

@@ -165,10 +165,13 @@ static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau
         return false;
     }
     enum cau_reason why = obstacle == CAU_WHY_NOT_QUORATE ? CAU_WHY_QUORUM_LOST : obstacle;
-    node->attempt.check_skipped = true;
+    /* Such a copy has started, and what keeps it behind is known not to be the update [SPEC 9.24]. */
+    bool is_explained = node->facts.ban_wait == CAU_BAN_WAIT_CLONE;
+    node->attempt.check_skipped |= !is_explained;
     cau_service_stop_run(core, why, service);
     /* Only a changed node ends as Unchecked, but one that was merely drained has not recovered. */
-    if (node->error == CAU_WHY_NONE && !node->stored.stopped && !cau_node_was_updated(core, node)) {
+    if (node->error == CAU_WHY_NONE &&
+        (is_explained || (!node->stored.stopped && !cau_node_was_updated(core, node)))) {
         node->service = service;
         cau_node_error(core, node, why, ret);
     }

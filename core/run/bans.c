@@ -65,7 +65,7 @@ static void review_copy(struct cau_core *core, const struct cau_node_facts *fact
                         struct cau_actions *ret)
 {
     /* A rollback must remain possible, and it drains no primary without a replica either. */
-    if (facts->ban_wait == CAU_BAN_WAIT_REBUILD && core->plan.mode == CAU_MODE_RUN &&
+    if (facts->ban_wait >= CAU_BAN_WAIT_REBUILD && core->plan.mode == CAU_MODE_RUN &&
         !core->plan.policy.rollback && !cau_stopping(core)) {
         cau_service_stop_run(core, CAU_WHY_COPY_NEEDS_REBUILD, facts->banned_copy);
     }

@@ -408,7 +408,7 @@ static enum cau_ban_wait choose_wait(const struct survey *survey,
         return CAU_BAN_WAIT_NONE;
     }
     if (needs_rebuild(service, copy)) {
-        return CAU_BAN_WAIT_REBUILD;
+        return copy->lacks_log ? CAU_BAN_WAIT_CLONE : CAU_BAN_WAIT_REBUILD;
     }
     if (survey->primaries.online > 0 && cau_copy_sync_delay(service, copy) != CAU_NEVER) {
         return CAU_BAN_WAIT_LIFT;

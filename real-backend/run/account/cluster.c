@@ -1,7 +1,6 @@
 /* The items of the live cluster, for `caucus status`. */
 #include "core/conditions.h"
 #include "core/services/evidence.h"
-#include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/services/copies.h"
 #include "real-backend/run/account/account.h"
 #include "real-backend/run/downtime/service_tracker.h"
@@ -71,14 +70,14 @@ static void add_ban(struct cau_standing *standing, const struct guard *guard, ui
         }
         return;
     }
-    bool needs_rebuild = record->wait == CAU_BAN_WAIT_REBUILD;
+    bool needs_rebuild = record->wait >= CAU_BAN_WAIT_REBUILD;
     bool must_start = needs_rebuild && ban->kind == CAU_BAN_INSTANCE && !ban->is_legacy;
     struct cau_banned_copy *copy = cau_standing_add_ban(
         standing, service, host, ban->id, must_start ? ban_promoted_role(&snapshot->cib) : "");
     copy->since = ban->outdated_at;
     copy->has_primary = has_primary;
     copy->needs_rebuild = needs_rebuild;
-    copy->lacks_log = guard_lacks_log(guard, &snapshot->services.list[index], host);
+    copy->lacks_log = record->wait == CAU_BAN_WAIT_CLONE;
     copy->is_promoted = (guard_instance(guard, node, index) & CAU_INSTANCE_PROMOTED) != 0;
 }
 

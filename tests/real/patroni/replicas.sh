@@ -53,7 +53,7 @@ run_wait "$pid"
 summarize lost
 check_json "$(report_of lost)" '.ClusterResult | tostring | test("CopyNeedsRebuild")'
 expect_text 'removed WAL.*patronictl reinit' "$work/lost/summary"
-! grep -iE 'rollback|suspect' "$work/lost/summary" || fail "the update is blamed"
+! grep -iE 'rollback|suspect|marked' "$work/lost/summary" || fail "the update is blamed"
 "$caucus" status testbed | tee "$work/lost/status" || true
 expect_text 'patronictl reinit' <(tr -s ' \n' ' ' <"$work/lost/status")
 ctl reinit --force testbed node2 >/dev/null

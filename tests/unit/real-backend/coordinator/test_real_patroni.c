@@ -282,7 +282,7 @@ static void test_missing_wal(void)
     replica_reports[0] = LINE("]", "2000");
     CU_ASSERT_EQUAL(wait_of_pg2(cluster), CAU_BAN_WAIT_CATCH_UP);
     replica_reports[0] = LINE("]", "1999");
-    CU_ASSERT_EQUAL(wait_of_pg2(cluster), CAU_BAN_WAIT_REBUILD);
+    CU_ASSERT_EQUAL(wait_of_pg2(cluster), CAU_BAN_WAIT_CLONE);
     report = ANY_REPLICA LINE("[", "2000") LINE("pg2", "is catching up");
     CU_ASSERT_EQUAL(wait_of_pg2(cluster), CAU_BAN_WAIT_CATCH_UP);
     clear();
