@@ -57,6 +57,20 @@ static void add_position(struct strv *argv, const char *option, uint64_t positio
     strv_addf(argv, "--%s=%" PRIX64 "/%" PRIX64, option, position >> 32, position & UINT32_MAX);
 }
 
+/* Returns the name of the oldest segment in the timeline of a history, malloc'd; or "". */
+static char *find_first_segment(const char *path, const char *history)
+{
+    STRV names = {0};
+    node_list_dir(path, &names);
+    for (uint32_t i = 0; i < names.count; i++) {
+        const char *name = names.list[i];
+        if (strncmp(name, history, strcspn(history, ".")) == 0 && strchr(name, '.') == NULL) {
+            return xstrdup(name);
+        }
+    }
+    return xstrdup("");
+}
+
 /* Returns the timeline before this one if it ends with a shutdown, or else 0. The new timeline's
  * first segment begins with a copy of the former one's last records. */
 static unsigned long find_predecessor(const struct postgres_server *server, const char *waldump,
@@ -69,10 +83,13 @@ static unsigned long find_predecessor(const struct postgres_server *server, cons
     postgres_begin_command(&argv, server);
     strv_add(&argv, waldump);
     strv_addf(&argv, "--path=%s", path);
-    strv_addf(&argv, "--timeline=%lu", strtoul(history, NULL, 16));
     add_position(&argv, "start",
                  end - (end % SEGMENT_MIN < RECORD_MAX ? end % SEGMENT_MIN : RECORD_MAX));
     add_position(&argv, "end", end);
+    /* Without a file's name, pg_waldump reads the segment size from any file, and fails if that is
+     * one which the server has only allocated. */
+    CAU_OWNED char *segment = find_first_segment(path, history);
+    strv_add(&argv, segment);
     CAU_OWNED char *output = node_tool_output(
         (struct node_tool){.argv = (const char *const *)argv.list, .limit_ms = DB_QUERY_MS});
     CAU_OWNED char *last = db_field(wire_text(output), "rmgr");
