@@ -106,7 +106,9 @@ static const struct scn_row patroni_rows[] = {
     SPAN(scenario_patroni, ttl, "\"30s\"", .min = 1, .in_seconds = true),
     SPAN(scenario_patroni, loop_wait, "\"10s\"", .min = 1, .in_seconds = true),
     SPAN(scenario_patroni, retry_timeout, "\"10s\"", .min = 1, .in_seconds = true),
-    KEY(scenario_patroni, synchronous_mode, WORD, "\"off\"", .words = &synchronous_words),
+    KEY(scenario_patroni, synchronous_mode, WORD, "\"off\"", .words = &synchronous_words,
+        .synonyms = (const char *const[]){"false", "off", "true", "on", "quorum", "on", NULL},
+        .form = "{'anyOf':[{'enum':['off','on','strict','quorum']},{'type':'boolean'}]}"),
     KEY(scenario_patroni, synchronous_node_count, INT, "1", .min = 1, .max = CAU_NODES_MAX),
     KEY(scenario_patroni, failsafe_mode, BOOL, "false"),
 };

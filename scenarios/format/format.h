@@ -71,7 +71,8 @@ struct scn_row {
     const char *fallback; /* the default as JSON text; NULL: the memory stays zero */
     const struct cau_words *words;
     const struct scn_table *table;
-    const char *form;       /* SCN_JSON: the schema of what may stand there, with ' for " */
+    const char *const *synonyms; /* SCN_WORD: pairs of a spelling and its word, up to a NULL */
+    const char *form;       /* with SCN_JSON or synonyms: the schema of the value, with ' for " */
     const char *instead;    /* the key that other kinds have for the same purpose */
     int64_t min, max, none; /* none: what null, and nothing, stand for */
     size_t offset, count_offset;

@@ -217,8 +217,14 @@ void scn_read_word(struct scn_reader *reader, const struct scn_at *at, const str
 {
     const struct cau_words *words = to->row->words;
     const char *text = scn_text_of(at), *mark = json_kind(at->json) == JSON_STRING ? "\"" : "";
+    const char *spelling = cJSON_IsTrue(at->json)    ? "true"
+                           : cJSON_IsFalse(at->json) ? "false"
+                                                     : text;
     int found = find_word(words, text);
 
+    for (const char *const *pair = to->row->synonyms; pair != NULL && *pair != NULL; pair += 2) {
+        found = strcasecmp(pair[0], spelling) == 0 ? find_word(words, pair[1]) : found;
+    }
     if (found >= 0 && found >= to->row->min) {
         store(to, found);
         return;

@@ -101,7 +101,7 @@ static void put_value(struct cau_text *to, const struct scn_row *row, bool count
         cau_text_say(to, "{'const':1}"); /* the format's version */
     } else if (row->type == SCN_NAME) {
         cau_text_say(to, counted ? REF("countedName") : REF("name"));
-    } else if (row->type == SCN_JSON) {
+    } else if (row->form != NULL) {
         cau_text_say(to, row->form);
     } else if ((row->type == SCN_REAL || row->type == SCN_CHANCE) && row->max == 1) {
         cau_text_say(to, EITHER("{'type':'number','minimum':0,'maximum':1}", LIKE(PERCENT)));

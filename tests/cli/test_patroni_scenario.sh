@@ -20,6 +20,13 @@ jq '.cluster.patroni += {ttl: 90, loop_wait: 5, retry_timeout: 20}' full.json >s
 ends 0 scenario expand seconds.json
 is '.cluster.patroni | [.ttl, .loop_wait, .retry_timeout]' '["1m30s","5s","20s"]'
 
+echo "synchronous_mode has Patroni's spellings too"
+for pair in true=on false=off '"quorum"=on' '"True"=on'; do
+    jq ".cluster.patroni.synchronous_mode = ${pair%=*}" full.json >spelled.json
+    ends 0 scenario expand spelled.json
+    is .cluster.patroni.synchronous_mode "\"${pair#*=}\""
+done
+
 echo "what makes no sense under Patroni gets one error"
 while IFS='#' read -r change message; do
     jq "$change" full.json >wrong.json
@@ -38,7 +45,7 @@ done <<'END'
 .cluster.patroni.ttl = 1e30#cluster.patroni.ttl: .*seconds
 .cluster.patroni.loop_wait = 0#cluster.patroni.loop_wait: .*seconds
 .cluster.patroni.retry_timeout = 1.5#cluster.patroni.retry_timeout: .*seconds
-.cluster.patroni.synchronous_mode = "quorum"#synchronous_mode: .*strict
+.cluster.patroni.synchronous_mode = "always"#synchronous_mode: .*strict
 .node_defaults = {"fence_needs": "nothing"}#node_defaults.fence_needs: .*Patroni
 .nodes[1].kind = "remote"#kind: .*Patroni
 .nodes[1].votes = 2#votes: .*etcd
