@@ -89,6 +89,12 @@ jq '.cluster.patroni.synchronous_mode = "strict"' pair.json >strict.json
 "$CAUCUS" simulate strict.json --engine heap --no-charts >said 2>&1 || true
 expect_match said TooFewInstances
 
+echo "the advice after a bad update names no resource agent"
+jq '.updates[0].breaks = ["db"]' full.json >bad.json
+ends 1 simulate bad.json --engine heap --no-charts --details
+expect_match out "Patroni's log"
+expect_no_match out agent
+
 echo "each verdict names what the model leaves out, and none speaks of Pacemaker"
 echo '{"soak": "1m"}' >profile.json
 while read -r command; do

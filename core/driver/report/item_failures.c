@@ -87,8 +87,11 @@ static void add_failure(const struct item_sources *from, const struct cau_report
             .repeats = is_cause && detail == NULL ? CAU_FORM_LONG : 0u);
     enum cau_item_id step = choose_step(from, report, failure);
     if (step == CAU_ADVICE_REMEDY) {
+        bool lacks_agent = from->items->is_patroni && failure.why == CAU_WHY_SERVICE_FAILED;
         CAU_ADD(from->items, step, .node = failure.node, .service = failure.service,
-                .reason = failure.id, .detail = cau_reason_hint(failure.why));
+                .reason = failure.id,
+                .detail = lacks_agent ? "find the cause in Patroni's log before you repair it"
+                                      : cau_reason_hint(failure.why));
     } else if (step != CAU_ADVICE_NONE) {
         CAU_ADD(from->items, step, .node = failure.node, .reason = failure.id);
     }
