@@ -6,6 +6,7 @@
  * `submit` writes to pipes at most. */
 #include "real-backend/coordinator/backend.h"
 
+#include "core/util/clock.h"
 #include "core/util/plain.h"
 #include "core/util/strv.h"
 #include "real-backend/coordinator/session_sudo.h"
@@ -22,6 +23,7 @@
 #define SILENCE_MS  500   /* a look at nothing, for a cluster of which nobody answers */
 #define TURN_MAX_MS 60000
 #define BEAT_MS     1000
+#define FLUSH_MS    10000 /* for the last states of the nodes */
 
 /* ---- sessions ---- */
 
@@ -421,6 +423,15 @@ static int wait_event(struct cau_backend *base, cau_msec deadline, struct cau_ev
             return 0;
         }
         turn(backend, deadline);
+    }
+}
+
+void real_backend_flush_states(struct real_backend *backend)
+{
+    cau_msec limit = clock_monotonic_ms() + FLUSH_MS;
+    while (background_send_states(backend, backend_now(backend)) && clock_monotonic_ms() < limit &&
+           !atomic_load(&backend->given_up)) {
+        turn(backend, backend_now(backend) + BEAT_MS);
     }
 }
 

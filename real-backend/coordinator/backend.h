@@ -139,6 +139,8 @@ struct link {
     struct upload_slot upload;
     char *cib; /* of its last look, taken at `cib_at` */
     cau_msec cib_at;
+    uint64_t node_state_n;     /* the request that tells it; 0 = none is under way */
+    cau_msec node_state_again; /* after a failure: not before */
     uint64_t look_n;
     cau_msec look_sent;
     cau_msec floor;  /* no later look of this session is older than this, by our clock */
@@ -365,6 +367,8 @@ void background_ack(struct real_backend *backend, uint64_t request);
 void background_said(struct real_backend *backend, uint32_t node, const struct wire_said *said);
 void background_broken(struct real_backend *backend, uint32_t node);
 void background_move(struct real_backend *backend, cau_msec now);
+/* Sends the node states that are due. Returns whether the store has yet to confirm any. */
+bool background_send_states(struct real_backend *backend, cau_msec now);
 cau_msec background_limit(const struct real_backend *backend);
 
 /* ---- failed_units.c ---- */

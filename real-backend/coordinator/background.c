@@ -94,20 +94,39 @@ void real_backend_tell_state(struct real_backend *backend, uint32_t node, const 
     backend->dirty = true;
 }
 
-static void send_node_state(struct real_backend *backend, struct link *link)
+/* A node has one such request at a time. The helper serves requests concurrently, so an older state
+ * could otherwise be stored after a newer one. */
+bool background_send_states(struct real_backend *backend, cau_msec now)
 {
     uint32_t speaker = backend_speaker(backend);
-    if (link->node_state == NULL || speaker == CAU_NO_NODE || *backend->key == '\0' ||
-        streq(link->node_state, link->node_state_told)) {
-        return;
+    bool is_pending = false;
+    for (uint32_t i = 0; i < backend->link_count; i++) {
+        struct link *link = &backend->links[i];
+        bool is_due = link->node_state != NULL && speaker != CAU_NO_NODE && *backend->key != '\0' &&
+                      !streq(link->node_state, link->node_state_told);
+        is_pending |= is_due || link->node_state_n != 0;
+        if (!is_due || link->node_state_n != 0 || now < link->node_state_again) {
+            continue;
+        }
+        struct wire_request request = {.verb = WIRE_NODE_STATE,
+                                       .key = backend->key,
+                                       .node = backend->options.names->nodes[i],
+                                       .text = link->node_state};
+        link->node_state_n = link_send(&backend->links[speaker], &request);
+        if (link->node_state_n != 0) {
+            cau_replace(&link->node_state_told, xstrdup(link->node_state));
+            link->node_state_at = speaker;
+        }
     }
-    struct wire_request request = {.verb = WIRE_NODE_STATE,
-                                   .key = backend->key,
-                                   .node = backend->options.names->nodes[link->node],
-                                   .text = link->node_state};
-    if (link_send(&backend->links[speaker], &request) != 0) {
-        cau_replace(&link->node_state_told, xstrdup(link->node_state));
-        link->node_state_at = speaker;
+    return is_pending;
+}
+
+static void end_node_state(struct link *link, bool repeat)
+{
+    link->node_state_n = 0;
+    if (repeat) {
+        cau_replace(&link->node_state_told, NULL);
+        link->node_state_again = backend_now(link->backend) + AGAIN_MS;
     }
 }
 
@@ -134,6 +153,12 @@ void background_said(struct real_backend *backend, uint32_t node, const struct w
     } else if (node == backend->ack_node && said->n == backend->ack_n) {
         backend->ack_n = 0;
     }
+    for (uint32_t i = 0; i < backend->link_count; i++) {
+        struct link *link = &backend->links[i];
+        if (node == link->node_state_at && said->n == link->node_state_n) {
+            end_node_state(link, said->code == CAU_RC_UNKNOWN);
+        }
+    }
 }
 
 void background_broken(struct real_backend *backend, uint32_t node)
@@ -144,7 +169,7 @@ void background_broken(struct real_backend *backend, uint32_t node)
     for (uint32_t i = 0; i < backend->link_count; i++) { /* perhaps it was not heard: once more */
         struct link *link = &backend->links[i];
         if (link->node_state_at == node) {
-            cau_replace(&link->node_state_told, NULL);
+            end_node_state(link, true);
         }
     }
 }
@@ -155,8 +180,8 @@ void background_move(struct real_backend *backend, cau_msec now)
     repeat_ack(backend);
     upload_move(backend);
     /* each makes the cluster think anew, which would hold up what the run waits for */
-    for (uint32_t i = 0; i < backend->link_count && !real_backend_hurries(backend); i++) {
-        send_node_state(backend, &backend->links[i]);
+    if (!real_backend_hurries(backend)) {
+        background_send_states(backend, now);
     }
 }
 

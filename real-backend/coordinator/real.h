@@ -87,6 +87,9 @@ struct cau_backend *real_backend_seam(struct real_backend *backend);
  * machine (written to the store like anybody's; may be called from a signal handler), a file for
  * the run's folder on the nodes. */
 void real_backend_tell_state(struct real_backend *backend, uint32_t node, const char *state);
+
+/* Waits a few seconds at most until those states are stored. For the end of a run. */
+void real_backend_flush_states(struct real_backend *backend);
 void real_backend_ask(struct real_backend *backend, enum cau_request_kind what);
 /* Makes the seam's `wait` return -ECANCELED; may be called from a signal handler. */
 void real_backend_give_up(struct real_backend *backend);

@@ -612,6 +612,7 @@ int run_drive(struct run *run, enum cau_event_kind first)
     if (run->waiting.exit_code == 0) {
         rc = cau_drive(&run->driver);
         do_due(run);
+        real_backend_flush_states(run->backend);
     }
     end_view(run);
     if (run->waiting.exit_code != 0 || (signals > 0 && !begun)) {

@@ -53,6 +53,7 @@ struct fake_cluster {
     bool hold_resume;                             /* the helper clears up behind it for a while */
     bool unfit;                                   /* packages or space, unless unasked */
     bool fail_stage;                              /* nothing can be staged */
+    bool loses_state;                             /* the next node state cannot be stored */
     bool slow_drain;             /* roles stay where they are until the test moves them */
     uint32_t served[WIRE_VERBS]; /* requests that came, by verb */
     uint32_t lock_looks;         /* looks that wanted the lock in the node's own copy */

@@ -320,6 +320,11 @@ static void serve_ask(const struct wire_request *request)
 
 static void serve_node_state(const struct wire_request *request)
 {
+    if (fake_shared.cluster->loses_state) {
+        fake_shared.cluster->loses_state = false;
+        end(request->n, CAU_RC_UNKNOWN);
+        return;
+    }
     snprintf(named(request->node)->node_state, sizeof fake_shared.cluster->nodes[0].node_state,
              "%s", request->text);
     end(request->n, CAU_RC_OK);

@@ -362,6 +362,29 @@ static void test_twins(void)
     end();
 }
 
+static void test_last_state_is_stored(void)
+{
+    begin_locked(2);
+    rig.fake->loses_state = true;
+    real_backend_tell_state(rig.backend, 1, "Succeeded");
+    real_backend_flush_states(rig.backend);
+    CU_ASSERT_STRING_EQUAL(rig.fake->nodes[1].node_state, "Succeeded");
+    CU_ASSERT_EQUAL(rig.fake->served[WIRE_NODE_STATE], 2);
+    end();
+}
+
+static void test_states_do_not_overtake(void)
+{
+    begin_locked(2);
+    rig.fake->deaf = true;
+    real_backend_tell_state(rig.backend, 1, "Resuming");
+    observe_twice();
+    real_backend_tell_state(rig.backend, 1, "Succeeded");
+    observe_twice();
+    CU_ASSERT_EQUAL(rig.fake->served[WIRE_NODE_STATE], 1);
+    end();
+}
+
 /* ---- questions outside a run ---- */
 
 static void collect(void *ctx, const struct wire_said *said)
@@ -433,6 +456,8 @@ static const struct unit_test tests[] = {
     {"a request of the operator", test_a_request_of_the_operator},
     {"a second request", test_a_second_request},
     {"twins", test_twins},
+    {"the last state is stored", test_last_state_is_stored},
+    {"states do not overtake", test_states_do_not_overtake},
     {"asking", test_asking},
 };
 

@@ -522,6 +522,11 @@ void real_backend_tell_state(struct real_backend *backend, uint32_t node, const 
     snprintf(world->node_state[node], sizeof world->node_state[node], "%s", state);
 }
 
+void real_backend_flush_states(struct real_backend *backend)
+{
+    (void)backend;
+}
+
 void real_backend_give_up(struct real_backend *backend)
 {
     (void)backend;
