@@ -200,7 +200,7 @@ healthy
 printf '%s\n' capabilities drains drain-waits fence-devices hana-scale-out holds managed-units qdevice sbd-disks \
     changed-agents corosync-key links fence-power fence-race guest-memory peer-discovery \
     preferences references sap-locks unmeasured unused-probes writable >>"$work/rules"
-printf '%s\n' distinct-machines etcd patroni patroni-runs patroni-setup >>"$work/rules" # these do not apply to Pacemaker
+printf '%s\n' distinct-machines etcd patroni patroni-runs patroni-setup postgresql-units >>"$work/rules" # only for Patroni
 { "$caucus" check testbed --skip none 2>&1 || true; } | sed 's/.*rules are //; s/, /\n/g' | sort |
     diff - <(sort -u "$work/rules") || fail "a rule had no fault"
 say "a fault of each of $(sort -u "$work/rules" | wc -l) rules was found"

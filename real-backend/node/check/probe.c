@@ -11,7 +11,9 @@
 #include "real-backend/node/base/xml.h"
 #include "real-backend/node/confine.h"
 #include "real-backend/node/packages/packages.h"
+#include "real-backend/node/patroni/unit.h"
 
+#include <glob.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <unistd.h>
@@ -270,19 +272,66 @@ static void devices_up(const struct probe *probe)
     }
 }
 
-/* The remedy has no --now: Pacemaker may be running the unit here. */
+/* The remedy has no --now: the cluster may be running the service here. */
+static void report_enabled_unit(const struct probe *probe, const char *unit, const char *problem)
+{
+    CAU_TEXT(remedy);
+    cau_text_say(&remedy, "systemctl disable ");
+    cau_text_word(&remedy, unit);
+    probe_say(probe, remedy.data, "the unit %s %s", unit, problem);
+}
+
 static void managed_unit(const struct probe *probe)
 {
     CAU_OWNED char *state =
         probe_output((const char *[]){"systemctl", "is-enabled", probe->operand, NULL});
     if (streq(state, "enabled\n")) {
-        CAU_TEXT(remedy);
-        cau_text_say(&remedy, "systemctl disable ");
-        cau_text_word(&remedy, probe->operand);
-        probe_say(probe, remedy.data,
-                  "the unit %s is enabled although Pacemaker manages it, so a restart starts a "
-                  "second copy",
-                  probe->operand);
+        report_enabled_unit(
+            probe, probe->operand,
+            "is enabled although Pacemaker manages it, so a restart starts a second copy");
+    }
+}
+
+/* Debian's postgresql.service only starts the clusters whose start.conf is missing or says "auto".
+ */
+static bool has_automatic_cluster(void)
+{
+    CAU_OWNED char *pattern = node_path("/etc/postgresql/*/*/postgresql.conf");
+    CAU_AT_END(globfree) glob_t found = {0};
+    glob(pattern, 0, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        const char *file = found.gl_pathv[i];
+        CAU_OWNED char *path = xasprintf("%.*sstart.conf", (int)(basename(file) - file), file);
+        CAU_OWNED char *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
+        STRV words = {0};
+        for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
+            strv_split_n(&words, line, strcspn(line, "#"), " \t\r");
+        }
+        if (text == NULL || strv_contains(&words, "auto")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* This reads the links, because systemctl does not list the enabled instances of a template. */
+static void postgresql_units(const struct probe *probe)
+{
+    static const char *const patterns[] = {"postgresql.service", "postgresql@*.service",
+                                           "postgresql-[0-9]*.service"};
+    CAU_OWNED char *path = node_path("/etc/systemd/system/multi-user.target.wants");
+    STRV units = {0};
+    node_list_dir(path, &units);
+    for (uint32_t i = 0; i < units.count; i++) {
+        const char *unit = units.list[i];
+        bool is_idle = streq(unit, patterns[0]) && node_has("/usr/bin/pg_ctlcluster") &&
+                       !has_automatic_cluster();
+        if (pkg_fits_one(patterns, ARRAY_SIZE(patterns), unit) && !is_idle &&
+            !probe_is_masked(unit) && patroni_is_installed()) {
+            report_enabled_unit(
+                probe, unit,
+                "starts PostgreSQL at boot without Patroni, which can make a second primary");
+        }
     }
 }
 
@@ -326,6 +375,7 @@ static const struct {
     {"fences", fences},
     {"devices-up", devices_up},
     {"managed-units", managed_unit},
+    {"postgresql-units", postgresql_units},
     {"links", links},
     {"changed-agents", probe_changed_agents},
     {"exists", exists},

@@ -601,6 +601,9 @@ const struct check_rule check_rules[] = {
      */
     {"patroni-runs", CHECK_PATRONI | CHECK_WARNING | CHECK_QUICK, check_ask_patroni_runs,
      check_said, NULL},
+    /* No unit of PostgreSQL starts at boot on a node with Patroni. Debian's `postgresql.service`
+     * counts only if a cluster in `/etc/postgresql` is set to start automatically. */
+    {"postgresql-units", CHECK_PATRONI | CHECK_WARNING | CHECK_QUICK, ask, check_said, NULL},
     /* Each member of a Patroni cluster's etcd answers, and `etcd.service` is not disabled. */
     {"etcd", CHECK_PATRONI | CHECK_ERROR | CHECK_QUICK, check_ask_etcd, check_etcd,
      "systemctl status etcd"},
