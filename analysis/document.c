@@ -75,6 +75,7 @@ static void add_account(struct output *out, const struct run *run, const struct 
     add_lines(out, &all, "Now");
     add_lines(out, &all, "Next");
     output_field(out, "Warning", "%s", run->warning);
+    add_lines(out, &all, "Database");
     add_lines(out, &own, "At risk");
     add_lines(out, &own, "Note");
     output_field(out, "Note", "%s", run->incomplete != NULL ? run->incomplete : "");

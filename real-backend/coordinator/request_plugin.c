@@ -139,6 +139,31 @@ static void note_drift(struct real_backend *backend, const struct op *op, uint64
     }
 }
 
+/* Returns whether the run takes POSTGRES_RESTART_ID from this scan. The helper offers it beside
+ * each plug-in's updates, and knows neither the other plug-ins nor whether the node will be
+ * drained. */
+static bool accepts_postgres_restart(struct real_backend *backend, const struct op *op)
+{
+    const struct cau_plan *plan = backend->options.plan;
+    const struct cau_options *options = backend->options.escapes;
+    if (op->action.plugin > 0 || plan->policy.rollback ||
+        (options != NULL &&
+         (options->security ||
+          options->cve_count + options->advisory_count + options->package_count > 0))) {
+        return false;
+    }
+    bool drains = plan->policy.pause != CAU_PAUSE_AUTO;
+    for (uint32_t i = 0; i < plan->plugin_count; i++) {
+        drains |= !plan->plugins[i].live && !plan->policy.drain_only_for_restart;
+    }
+    if (!drains) {
+        backend_say(backend, op->action.node,
+                    xstrdup("this run drains only for a reboot, so it does not restart PostgreSQL "
+                            "for its settings; a run with --force-pause-and-drain does"));
+    }
+    return drains;
+}
+
 /* What was not asked for, or comes twice, is not taken up. A scan also says what came of earlier
  * installations in the run, in case nobody heard it; what is offered again is just that. */
 void request_plugin_update(struct real_backend *backend, struct op *op,
@@ -155,7 +180,9 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
     for (uint32_t i = 0; i < op->asked_count && !asked; i++) {
         asked = strcmp(op->asked[i].id, wire_text(update->id)) == 0;
     }
-    if (!asked || (!scan && update->outcome == CAU_UPDATE_OFFERED)) {
+    if (!asked || (!scan && update->outcome == CAU_UPDATE_OFFERED) ||
+        (scan && streq(update->id, POSTGRES_RESTART_ID) &&
+         !accepts_postgres_restart(backend, op))) {
         return;
     }
     if (update->outcome == CAU_UPDATE_OFFERED &&

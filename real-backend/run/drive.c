@@ -634,6 +634,7 @@ void run_done(struct run *run)
 {
     cJSON_Delete(run->past);
     cJSON_Delete(run->offers);
+    cJSON_Delete(run->database_notes);
     run_waiting_end(&run->waiting, run);
     cau_driver_done(&run->driver);
     if (run->backend != NULL) {

@@ -90,6 +90,8 @@ struct run {
     bool view;         /* it is shown on request->terminal */
     bool step_said;    /* that it is paused after a node */
 
+    struct cJSON *database_notes; /* {NODE: [MESSAGE]} once the run has ended; or NULL */
+
     bool starter_uploaded; /* see audit/starter.h */
     struct cau_screen screen;
     cau_msec shown_at;
@@ -149,6 +151,9 @@ bool run_release_signals(void);
 
 /* Report, summary and pictures. Returns the run's exit code. */
 int run_finish(struct run *run);
+
+/* Sets `database_notes`: account/databases.c. */
+void run_check_databases(struct run *run);
 
 /* Decides what is shown of the run. run_view_close and cau_screen_done are due. */
 void run_view_open(struct run *run);

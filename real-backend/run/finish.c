@@ -112,6 +112,10 @@ int run_finish(struct run *run)
         run_fetch_earlier(run); /* it may have lived a while longer */
     }
     saved_plan_verify_at_end(run);
+    if (status.touched && status.state == CAU_RUN_ENDED && run->plan.mode == CAU_MODE_RUN &&
+        !run->plan.policy.rollback) {
+        run_check_databases(run);
+    }
     run_live_release(&run->live);
     int code = run_verdict(run).exit_code;
     if (run_write_report(run) != 0) {

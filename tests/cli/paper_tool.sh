@@ -64,6 +64,11 @@ esac
 
 case $tool in
 ssh)
+    kind=
+    case " $* " in
+    *' -G '*) exit ;;
+    *'session --patroni'*) kind=--patroni ;;
+    esac
     while [ "$1" != -- ]; do shift; done
     node=${2#*@}
     echo "$node" >>"$paper/logins"
@@ -74,8 +79,8 @@ ssh)
     set --
     [ ! -e "$paper/$node/enter" ] || set -- "$paper/$node/enter" # see paper_apt.sh
     # shellcheck disable=SC2016 # for the inner shell
-    CAUCUS_NODE_ROOT=$paper/$node exec "$@" unshare --uts sh -c 'hostname "$1" && exec "$2" session' - "$node" \
-        "$paper/real/caucus-node"
+    CAUCUS_NODE_ROOT=$paper/$node exec "$@" unshare --uts sh -c 'hostname "$1" && exec "$2" session $3' - "$node" \
+        "$paper/real/caucus-node" "$kind"
     ;;
 cibadmin)
     locked

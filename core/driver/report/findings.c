@@ -66,6 +66,19 @@ static void set_bans(cJSON *result, const struct cau_standing *failures)
     }
 }
 
+static void set_database_notes(cJSON *result, const cJSON *nodes)
+{
+    cJSON *list = NULL;
+    JSON_FOR_EACH (node, nodes) {
+        JSON_FOR_EACH (message, node) {
+            list = list != NULL ? list : json_set(result, "DatabaseNotes", cJSON_CreateArray());
+            cJSON *note = json_append(list, cJSON_CreateObject());
+            json_set_string(note, "Node", node->string);
+            json_set_string(note, "Message", message->valuestring);
+        }
+    }
+}
+
 /* The report is stored on the nodes before the run has released its lock, and so has ended. */
 static void set_verdict(cJSON *result, const struct cau_findings *findings)
 {
@@ -116,6 +129,7 @@ void cau_findings_fold(cJSON *result, const struct cau_findings *findings, const
                 findings->status->no_witness && json_get_bool(result, "Observed"));
     set_fail_counts(result, findings->failures);
     set_bans(result, findings->failures);
+    set_database_notes(result, findings->database_notes);
     set_strings(result, "StillLockedOut", findings->locked_out);
     if (findings->mark_steps != NULL && findings->mark_steps->count > 0) {
         STRV advice = cau_account_lines(findings->mark_steps, "Next");

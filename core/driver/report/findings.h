@@ -13,6 +13,7 @@
  *     "MarkAdvice": ["..."]             the steps that clear the marks,
  *     "MarkSteps": [{Id, Nodes, ...}]   and the same as items (items.h)
  *     "StillLockedOut": ["n3"]          nodes that an earlier run has left locked out
+ *     "DatabaseNotes": [{Node, Message}]  outdated extensions, and settings that are not in effect
  *     "ExitCode": 2
  *     "Interrupted": true               the coordinator died
  *     "DiskFull": true                  the coordinator's
@@ -41,6 +42,7 @@ struct cau_findings {
     const char *options;
     const struct cau_items *mark_steps;
     const struct strv *locked_out;
+    const struct cJSON *database_notes;  /* {NODE: [MESSAGE]} */
     const struct strv *replicated;       /* see cau_standing_read_services */
     const struct cau_standing *failures; /* only its fail counts and bans are used */
 };

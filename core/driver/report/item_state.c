@@ -290,6 +290,11 @@ void items_add_end_state(const struct item_sources *from)
         CAU_ADD(from->items, CAU_ITEM_WARNING, .detail = warnings.list[i]);
     }
     add_replaced_edits(from);
+    const cJSON *result = json_get(from->last->tree, "ClusterResult");
+    JSON_FOR_EACH (note, json_get_array(result, "DatabaseNotes")) {
+        CAU_ADD(from->items, CAU_ITEM_DATABASE, .node = json_get_string(note, "Node", NULL),
+                .detail = json_get_string(note, "Message", NULL));
+    }
     add_omissions(from->items, from->report);
     items_add_simulated(from, CAU_ITEM_LATER, "Later", 1);
 }

@@ -7,7 +7,7 @@
  *         "NodeResults": [{Node, Status, ErrorRecordData, NumberOfSucceededUpdates, ...,
  *             [Revised, Conditions,] [LeftOut, TrialBoot, TrialBootDetail: see left_out.h,]
  *             [RemovedPackages, PlannedRemovals, UndoObstacle, ApprovedDigest, PartialScan,]
- *             [EditedFiles, OldKernels, ReleaseChange,]
+ *             [EditedFiles, OldKernels, ReleaseChange, CollationChange,]
  *             ["Withheld": [{UpdateId, Reason, Since, ...}: what its last scan has withheld],]
  *             "InstallResults": [...], "TransientInstallErrors": [...],
  *             "TimingBreakdownUTC": [{State, Timestamp}]}]}}
@@ -253,10 +253,19 @@ static bool fold_install(struct fold *fold, const cJSON *record)
 }
 
 /* A successor repeats a result without them. */
-static const char *const noted_members[] = {
-    "?LeftOut",         "?TrialBoot",    "?TrialBootDetail", "?RemovedPackages",
-    "?PlannedRemovals", "?UndoObstacle", "?ApprovedDigest",  "?PartialScan",
-    "?EditedFiles",     "?OldKernels",   "?ReleaseChange",   NULL};
+static const char *const noted_members[] = {"?LeftOut",
+                                            "?TrialBoot",
+                                            "?TrialBootDetail",
+                                            "?RemovedPackages",
+                                            "?PlannedRemovals",
+                                            "?UndoObstacle",
+                                            "?ApprovedDigest",
+                                            "?PartialScan",
+                                            "?EditedFiles",
+                                            "?OldKernels",
+                                            "?ReleaseChange",
+                                            "?CollationChange",
+                                            NULL};
 
 /* A successor may know of a failure whose revised result was lost with its predecessor. */
 static bool overrules(const cJSON *later, const cJSON *earlier)

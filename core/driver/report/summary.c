@@ -142,7 +142,7 @@ static void print_report(FILE *file, const struct cau_report *report, const cJSO
     cau_account_print(file, advice, "Next");
     cau_account_print(file, &items, is_cause ? "" : "Because");
     cau_account_print(file, advice, "Hint");
-    cau_account_print(file, &items, "Replaced|Withheld");
+    cau_account_print(file, &items, "Replaced|Database|Withheld");
     CAU_TEXT(omissions);
     cau_left_out_append(&omissions, &report->left_out, OMISSIONS_LISTED);
     fputs(omissions.data, file);

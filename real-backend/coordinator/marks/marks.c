@@ -205,9 +205,14 @@ uint32_t marks_find_update(const struct marks *marks, const char *plugin,
     return i;
 }
 
+static bool is_restart(const struct wire_update *update)
+{
+    return streq(update->id, PKG_RESTART_ID) || streq(update->id, POSTGRES_RESTART_ID);
+}
+
 bool update_is_completion(const struct wire_update *update)
 {
-    return streq(update->id, PKG_RESTART_ID) ||
+    return is_restart(update) ||
            (*wire_text(update->version) != '\0' && streq(update->previous, update->version));
 }
 
@@ -233,7 +238,7 @@ uint32_t marks_add_update(struct marks *marks, const char *plugin, const struct 
 void marks_add_suspect(struct marks *marks, struct mark *mark, const char *plugin,
                        const struct wire_update *update, enum wire_suspect state, bool added)
 {
-    if (streq(update->id, PKG_RESTART_ID)) {
+    if (is_restart(update)) {
         return;
     }
     uint32_t index = marks_add_update(marks, plugin, update);

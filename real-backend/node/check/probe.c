@@ -12,6 +12,7 @@
 #include "real-backend/node/confine.h"
 #include "real-backend/node/packages/packages.h"
 #include "real-backend/node/patroni/unit.h"
+#include "real-backend/node/replication/upkeep.h"
 
 #include <glob.h>
 #include <inttypes.h>
@@ -335,6 +336,12 @@ static void postgresql_units(const struct probe *probe)
     }
 }
 
+/* For the summary of a run. */
+static void databases(const struct probe *probe)
+{
+    upkeep_report(probe->job);
+}
+
 static void links(const struct probe *probe)
 {
     links_send(probe->job);
@@ -376,6 +383,7 @@ static const struct {
     {"devices-up", devices_up},
     {"managed-units", managed_unit},
     {"postgresql-units", postgresql_units},
+    {"databases", databases},
     {"links", links},
     {"changed-agents", probe_changed_agents},
     {"exists", exists},

@@ -7,6 +7,7 @@
 #include "real-backend/node/base/next_boot.h"
 #include "real-backend/node/base/secrets.h"
 #include "real-backend/node/plugin/exec.h"
+#include "real-backend/node/replication/upkeep.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -109,6 +110,7 @@ static void pass_update(void *ctx, const struct wire_update *update)
     talk->offers_restart |= update->outcome == CAU_UPDATE_OFFERED && update->restart;
     talk->offers_stack |= update->outcome == CAU_UPDATE_OFFERED && update->cluster_stack;
     node_say_update(talk->job, update);
+    upkeep_check_collations(talk->job, update);
 }
 
 /* Has the installation brought a kernel? Not every plug-in, and not every distribution, says so. */
@@ -233,9 +235,12 @@ static void carry_out(struct node_job *job, const struct plugin_order *order, pl
         verb == PLUGIN_SCAN && end.code == CAU_RC_OK ? check_return(order) : NULL;
     if (bad_file != NULL) {
         node_say_unfit(job, CAU_WHY_WOULD_NOT_RETURN, 0, bad_file);
-    } else {
-        say_end(job, &end);
+        return;
     }
+    if (verb == PLUGIN_SCAN && end.code == CAU_RC_OK) {
+        upkeep_offer_restart(job, order->request);
+    }
+    say_end(job, &end);
 }
 
 /* The run's id, for plug-ins that remember. A helper that is not told it takes the owner of the
@@ -265,6 +270,22 @@ static void send_programs(struct node_job *job, const struct plugin_order *order
     }
 }
 
+/* Answers the helper's own update, if the request has it. Returns the others, malloc'd. */
+static struct wire_update *answer_own_update(struct node_job *job, uint32_t *ret_count)
+{
+    const struct wire_request *request = job->request;
+    struct wire_update *others = xcalloc(request->update_count + 1, sizeof *others);
+    *ret_count = 0;
+    for (uint32_t i = 0; i < request->update_count; i++) {
+        if (streq(request->updates[i].id, POSTGRES_RESTART_ID)) {
+            upkeep_answer_restart(job, &request->updates[i]);
+        } else {
+            others[(*ret_count)++] = request->updates[i];
+        }
+    }
+    return others;
+}
+
 void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step *after)
 {
     const struct wire_request *asked = job->request;
@@ -290,11 +311,11 @@ void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step 
         .argument_count = asked->argument_count,
         .pins = asked->pins,
         .pin_count = asked->pin_count,
-        .updates = asked->updates,
-        .update_count = asked->update_count,
         .skip_checks = asked->skip_checks,
         .packages = asked->packages,
     };
+    CAU_OWNED struct wire_update *updates = answer_own_update(job, &request.update_count);
+    request.updates = updates;
     request.packages.keep_earlier = asked->marked_runs != NULL;
     STRV suspects = {0};
     for (uint32_t i = 0; asked->marked && i < asked->suspect_count; i++) {
@@ -318,7 +339,11 @@ void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step 
     if (streq(asked->name, PLUGIN_NOTE_PROGRAM)) {
         send_programs(job, &order);
     }
-    carry_out(job, &order, before, after);
+    if (request.update_count == 0 && asked->update_count > 0) {
+        node_say_ok(job);
+    } else {
+        carry_out(job, &order, before, after);
+    }
     free(talk.kernel);
     if (verb == PLUGIN_INSTALL) {
         node_busy_end();

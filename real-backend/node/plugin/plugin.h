@@ -36,6 +36,7 @@
 /* Notes of a scan, for plans: "MESSAGE: NAME=VERSION, ...", and a message about a new release. */
 #define PLUGIN_OLD_KERNELS   "old-kernels"
 #define PLUGIN_NEW_RELEASE   "new-release"
+#define PLUGIN_COLLATIONS    "collations" /* the helper's own: see upkeep.h */
 
 enum plugin_verb {
     PLUGIN_SCAN,

@@ -137,6 +137,7 @@ int run_write_report(struct run *run)
                                           .mark_steps = &advice,
                                           .locked_out = &locked_out,
                                           .replicated = &replicated,
+                                          .database_notes = run->database_notes,
                                           .failures = &failures};
     if (status.why == CAU_WHY_SERVICE_KEEPS_FAILING) { /* as `caucus status` has it */
         cau_items_set_commands(&advice, cluster, NULL, NULL);

@@ -79,7 +79,7 @@ static void update_members(struct run *run, uint32_t index)
     static const char *const names[] = {"LeftOut",         "TrialBoot",       "TrialBootDetail",
                                         "RemovedPackages", "PlannedRemovals", "UndoObstacle",
                                         "ApprovedDigest",  PATCHED_PARTIAL,   "EditedFiles",
-                                        "OldKernels",      "ReleaseChange"};
+                                        "OldKernels",      "ReleaseChange",   "CollationChange"};
     const cJSON *node = find_node(run->left_out.nodes, run->names.nodes[index]);
     CAU_TEXT(text);
     for (size_t i = 0; get(node, LATE) == NULL && i < ARRAY_SIZE(names); i++) {
@@ -365,6 +365,8 @@ static void record_package_note(struct run *run, uint32_t index, const char *not
         add_removed(get_list(begin_change(run, index), "OldKernels"), text);
     } else if (streq(note, PLUGIN_NEW_RELEASE) && run->plan.mode == CAU_MODE_WHAT_IF) {
         add_message(begin_change(run, index), "ReleaseChange", text);
+    } else if (streq(note, PLUGIN_COLLATIONS) && run->plan.mode == CAU_MODE_WHAT_IF) {
+        add_message(begin_change(run, index), "CollationChange", text);
     } else if (streq(note, PLUGIN_EDIT_REPLACED) || streq(note, PLUGIN_EDIT_KEPT)) {
         add_edited_file(get_list(begin_change(run, index), "EditedFiles"), text,
                         streq(note, PLUGIN_EDIT_REPLACED));

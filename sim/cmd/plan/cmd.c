@@ -481,6 +481,7 @@ int sim_cmd_plan(char **argv)
     cJSON_Delete(plan.updates);
     cJSON_Delete(plan.old_kernels);
     cJSON_Delete(plan.releases);
+    cJSON_Delete(plan.collations);
     cJSON_Delete(plan.json);
     free(plan.update_records);
     free(plan.worst_down);

@@ -58,6 +58,7 @@ struct plan {
     bool removes, leaves_out; /* packages, according to the dry run */
     cJSON *old_kernels;       /* the packages that each node removes: {NODE: [NAME=VERSION]} */
     cJSON *releases;          /* the nodes whose release changes: {MESSAGE: [NODE]} */
+    cJSON *collations;        /* likewise, those where glibc changes under PostgreSQL */
     cJSON *json;              /* PLAN_FILE */
 };
 

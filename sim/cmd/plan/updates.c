@@ -3,6 +3,7 @@
 #include "sim/cmd/plan/plan.h"
 
 #include "core/driver/advisories.h"
+#include "core/driver/restart_update.h"
 
 #define NAMES_MAX 4u /* in the summary */
 
@@ -60,6 +61,9 @@ static void add_side_effects(struct plan *plan, const cJSON *result)
     if (json_get(result, "ReleaseChange") != NULL) {
         append_to_member(plan->releases, json_get_string(result, "ReleaseChange", ""), node);
     }
+    if (json_get(result, "CollationChange") != NULL) {
+        append_to_member(plan->collations, json_get_string(result, "CollationChange", ""), node);
+    }
 }
 
 void plan_collect_updates(struct plan *plan, const char *records)
@@ -69,6 +73,7 @@ void plan_collect_updates(struct plan *plan, const char *records)
     const char *line;
     plan->old_kernels = xcheck(cJSON_CreateObject());
     plan->releases = xcheck(cJSON_CreateObject());
+    plan->collations = xcheck(cJSON_CreateObject());
     for (size_t size; next_line(&records, &line, &size);) {
         JSON_OWNED *record = cJSON_ParseWithLength(line, size);
         plan->leaves_out |= json_count(json_get(record, "LeftOut")) > 0 ||
@@ -108,7 +113,7 @@ static const char *name_of(const cJSON *update)
 /* On a real cluster, an update can be undone only if its plug-in confirms that. */
 static bool is_irreversible(const struct plan *plan, const cJSON *update)
 {
-    return !json_get_bool(update, "CanUndo") &&
+    return !json_get_bool(update, "CanUndo") && !streq(name_of(update), POSTGRES_RESTART_ID) &&
            (plan->captured != NULL || json_get(update, "CanUndo") != NULL);
 }
 
@@ -142,15 +147,22 @@ static void add_strings(struct strv *ret, const cJSON *list)
     }
 }
 
-static void output_side_effects(struct output *out, const struct plan *plan)
+/* `changes` is {MESSAGE: [NODE]}. */
+static void output_node_changes(struct output *out, const char *label, const cJSON *changes)
 {
-    JSON_FOR_EACH (change, plan->releases) {
+    JSON_FOR_EACH (change, changes) {
         STRV nodes = {0};
         add_strings(&nodes, change);
         strv_sort(&nodes);
         CAU_OWNED char *list = strv_join(&nodes, ", ");
-        output_field(out, "Release", "%s on %s", change->string, list);
+        output_field(out, label, "%s on %s", change->string, list);
     }
+}
+
+static void output_side_effects(struct output *out, const struct plan *plan)
+{
+    output_node_changes(out, "Release", plan->releases);
+    output_node_changes(out, "Warning", plan->collations);
     STRV packages = {0};
     JSON_FOR_EACH (node, plan->old_kernels) {
         add_strings(&packages, node);
