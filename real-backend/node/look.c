@@ -339,9 +339,9 @@ static void remember(struct watch *watch)
     told->lacks_store = now->lacks_store;
 }
 
-static const char *find_patroni_or_etcd(void)
+static const char *find_patroni_or_etcd(bool or_unusable)
 {
-    if (db_process_exists("patroni") || patroni_is_installed()) {
+    if (db_process_exists("patroni") || patroni_is_installed(or_unusable)) {
         return WIRE_RUNS_PATRONI;
     }
     return db_process_exists("etcd") ? WIRE_RUNS_ETCD : NULL;
@@ -379,7 +379,7 @@ static void look(struct watch *watch, bool may_wait)
     if (watch->has_pacemaker && watch->cluster && watch->partials == 0) {
         /* A member of Pacemaker has saved a CIB, even if its cluster software is stopped now. */
         bool has_none = cluster->quorum == NULL && cluster->cib == NULL && !node_has(SAVED_CIB);
-        watch->other_cluster = has_none ? find_patroni_or_etcd() : NULL;
+        watch->other_cluster = has_none ? find_patroni_or_etcd(true) : NULL;
     }
     cau_msec ended = clock_monotonic_ms();
     watch->partial = watch->cluster && watch->has_pacemaker &&
@@ -459,7 +459,7 @@ static const char *find_other_cluster(enum cluster_kind kind)
     if (quorum != NULL || tag != NULL) {
         return WIRE_RUNS_PACEMAKER;
     }
-    return kind == KIND_MACHINE ? find_patroni_or_etcd() : NULL;
+    return kind == KIND_MACHINE ? find_patroni_or_etcd(false) : NULL;
 }
 
 void look_watch(int out, int asked, bool cluster, bool inhibitors, enum cluster_kind kind)

@@ -118,6 +118,11 @@ cases_of_loaded_libraries() {
     ask Scan
     says "nor for a resource in Pacemaker's own unit" loaded=2 '.restart | not'
     echo 0::/system.slice/daemon.service >"$BOX/cgroup"
+    printf '%s\0' python3 /usr/bin/patroni /etc/patroni.yml >"$BOX/cmdline"
+    mount --bind "$BOX/cmdline" "$root/proc/$service/cmdline"
+    ask Scan
+    says "nor for Patroni's unit, whatever its name" loaded=2 '.restart | not'
+    : >"$BOX/cmdline"
     update loaded=2
     says "the installation confirms the prediction" loaded=2 .restart
     ask Scan

@@ -3,6 +3,7 @@
 
 #include "core/util/file.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/patroni/process.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -70,25 +71,30 @@ static bool list_code(const char *pid, struct strv *files)
 
 /* Returns whether a process is Patroni's, or a resource that Pacemaker has started. Pacemaker adds
  * a drop-in to each unit that it starts, and its other resources run in its own unit. */
-static bool ends_with_drain(const char *pid, const char *service)
+static bool ends_with_drain(const char *pid, const char *service, const struct strv *of_patroni)
 {
     if (streq(service, "pacemaker.service")) {
         CAU_OWNED char *name = read_process_file(pid, "comm");
         return !starts_with(wire_text(name), "pacemaker");
     }
-    return strstr(service, "patroni") != NULL ||
+    return strv_contains(of_patroni, service) ||
            node_has("/run/systemd/system/%s.d/50-pacemaker.conf", service);
 }
 
 /* Lists the code of the system services, and those services that run replaced code. */
 static void inspect_services(bool after_drain, struct strv *files, struct strv *stale)
 {
-    STRV processes = {0};
+    STRV processes = {0}, patronis = {0}, of_patroni = {0};
+    patroni_list_processes(&patronis);
+    for (uint32_t i = 0; i < patronis.count; i++) {
+        CAU_OWNED char *service = service_of(patronis.list[i]);
+        strv_add(&of_patroni, wire_text(service));
+    }
     node_list_dir("/proc", &processes);
     for (uint32_t i = 0; i < processes.count; i++) {
         const char *pid = processes.list[i];
         CAU_OWNED char *service = isdigit((unsigned char)*pid) ? service_of(pid) : NULL;
-        if (service != NULL && !(after_drain && ends_with_drain(pid, service)) &&
+        if (service != NULL && !(after_drain && ends_with_drain(pid, service, &of_patroni)) &&
             has_our_root(pid) && list_code(pid, files)) {
             strv_add_once(stale, service);
         }

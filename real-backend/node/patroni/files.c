@@ -95,7 +95,7 @@ static int open_ban_file(const char *path)
         return -1;
     }
     bool may_follow = about.st_uid != 0 || about_parent.st_uid == 0;
-    int before = setfsuid(about.st_uid);
+    int before = setfsuid(patroni_unit()->uid != 0 ? patroni_unit()->uid : about.st_uid);
     int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | (may_follow ? 0 : O_NOFOLLOW), 0644);
     int error = errno;
     setfsuid((uid_t)before);

@@ -2,139 +2,42 @@
 #include "real-backend/node/patroni/unit.h"
 
 #include "core/util/clock.h"
-#include "real-backend/node/base/environment.h"
 #include "real-backend/node/base/secrets.h"
-#include "real-backend/node/patroni/state.h"
+#include "real-backend/node/patroni/find.h"
 
-#include <glob.h>
-#include <libgen.h>
 #include <signal.h>
 
 #define TOOL_MS   30000
 #define CHANGE_MS 300000 /* systemd has a shorter timeout of its own for a start or stop */
 #define RETRY_MS  5000
 
-/* Patroni merges files, directories and environment variables in its own way. */
+/* Patroni merges files, directories and environment variables in its own way. PostgreSQL's programs
+ * may also be named in the store, of which the data directory has a copy. */
 static const char print_config[] =
-    "import json, sys; from patroni.config import Config; "
-    "print(json.dumps(Config(sys.argv[1], validator=None).copy(), "
-    "default=lambda value: dict(value) if hasattr(value, 'items') else str(value)))";
+    "import json, os, sys\n"
+    "from patroni.config import Config\n"
+    "config = Config(sys.argv[1], validator=None).copy()\n"
+    "try:\n"
+    "    own = config['postgresql']\n"
+    "    own['data_dir'] = os.path.abspath(own['data_dir'])\n"
+    "    shared = json.load(open(own['data_dir'] + '/patroni.dynamic.json'))['postgresql']\n"
+    "    own.update({k: shared[k] for k in ('bin_dir', 'bin_name') if k in shared and k not in "
+    "own})\n"
+    "except (OSError, LookupError, TypeError, ValueError):\n"
+    "    pass\n"
+    "print(json.dumps(config, default=lambda v: dict(v) if hasattr(v, 'items') else str(v)))";
 
-/* ---- the unit ---- */
-
-static void clear_unit(struct patroni_unit *unit)
+bool patroni_is_installed(bool or_unusable)
 {
-    free(unit->name);
-    free(unit->program);
-    free(unit->path);
-    free(unit->user);
-    strv_clear(&unit->environment);
-    free(unit->config);
-    free(unit->problem);
-    *unit = (struct patroni_unit){0};
-}
-
-/* `command` is the value of ExecStart: "{ path=... ; argv[]=PROGRAM CONFIGURATION ; ... }". */
-static void parse_command(struct patroni_unit *unit, const char *command)
-{
-    const char *start = strstr(command, "argv[]=");
-    const char *end = start != NULL ? strstr(start, " ;") : NULL;
-    STRV words = {0};
-    if (end != NULL) {
-        start += strlen("argv[]=");
-        strv_split_n(&words, start, (size_t)(end - start), " ");
-    }
-    for (uint32_t i = 0; i + 1 < words.count; i++) {
-        const char *path = words.list[words.count - 1];
-        if (ends_with(words.list[i], "/patroni") && *path == '/' && node_has("%s", path)) {
-            cau_replace(&unit->program, xstrdup(words.list[i]));
-            cau_replace(&unit->path, xstrdup(path));
-        }
-    }
-}
-
-/* Parses the properties of one unit, up to an empty line. As in systemd, files override
- * `Environment=`. */
-static void parse_unit(struct patroni_unit *unit, const char **text)
-{
-    STRV files = {0};
-    const char *start, *value;
-    for (size_t size; next_line(text, &start, &size) && size > 0;) {
-        CAU_OWNED char *line = xstrndup(start, size);
-        if ((value = skip_prefix(line, "Id=")) != NULL) {
-            cau_replace(&unit->name, xstrdup(value));
-        } else if ((value = skip_prefix(line, "User=")) != NULL) {
-            cau_replace(&unit->user, xstrdup(*value != '\0' ? value : "root"));
-        } else if ((value = skip_prefix(line, "ExecStart=")) != NULL) {
-            parse_command(unit, value);
-        } else if ((value = skip_prefix(line, "EnvironmentFiles=")) != NULL) {
-            strv_add_n(&files, value, strcspn(value, " "));
-        } else if (starts_with(line, "Environment=")) {
-            CAU_OWNED char *section = xasprintf("[Service]\n%s\n", line);
-            environment_parse_unit(&unit->environment, &files, section);
-        }
-    }
-    for (uint32_t i = 0; i < files.count; i++) {
-        CAU_OWNED char *contents = node_read("%s", files.list[i]);
-        environment_parse(&unit->environment, wire_text(contents));
-    }
-}
-
-/* A pattern of systemctl matches no inactive unit, so those are named that are enabled or drained.
- */
-static void add_inactive_units(struct strv *argv)
-{
-    CAU_OWNED char *pattern = node_path(
-        "/etc/systemd/system/{*.wants/patroni*.service,patroni*.service.d/" PATRONI_DROP_IN "}");
-    glob_t found = {0};
-    glob(pattern, GLOB_BRACE, NULL, &found);
-    for (size_t i = 0; i < found.gl_pathc; i++) {
-        char *path = found.gl_pathv[i];
-        bool is_drop_in = ends_with(path, PATRONI_DROP_IN);
-        const char *name = basename(is_drop_in ? dirname(path) : path);
-        strv_add_n(argv, name, strlen(name) - (is_drop_in ? strlen(".d") : 0));
-    }
-    globfree(&found);
-}
-
-/* Finds the unit that starts Patroni with a configuration that exists. */
-static void find_unit(struct patroni_unit *ret)
-{
-    STRV argv = {0};
-    strv_split(&argv,
-               "systemctl show -p Id -p User -p ExecStart -p Environment -p EnvironmentFiles "
-               "patroni.service patroni*.service",
-               " ");
-    add_inactive_units(&argv);
-    CAU_OWNED char *output = node_tool_output(
-        (struct node_tool){.argv = (const char *const *)argv.list, .limit_ms = TOOL_MS});
-    for (const char *text = wire_text(output); *text != '\0';) {
-        struct patroni_unit unit = {0};
-        parse_unit(&unit, &text);
-        bool is_configured = unit.name != NULL && unit.user != NULL && unit.path != NULL;
-        if (is_configured && ret->name == NULL) {
-            *ret = unit;
-            continue;
-        }
-        if (is_configured && !ret->is_unsupported && !streq(unit.name, ret->name)) {
-            ret->is_unsupported = true;
-            ret->problem =
-                xasprintf("Caucus supports one Patroni on a machine, but there are %s and %s",
-                          ret->name, unit.name);
-        }
-        clear_unit(&unit);
-    }
-}
-
-bool patroni_is_installed(void)
-{
-    CAU_AT_END(clear_unit) struct patroni_unit unit = {0};
-    find_unit(&unit);
-    return unit.name != NULL;
+    CAU_AT_END(patroni_unit_clear) struct patroni_unit unit = {0};
+    patroni_find_unit(&unit);
+    return unit.name != NULL || (or_unusable && unit.problem != NULL);
 }
 
 /* ---- its programs ---- */
 
+/* A variable such as LD_PRELOAD must not reach setpriv, which starts as root, and a password must
+ * not be on a command line. So each has another name until `env` restores it. */
 void patroni_run(struct node_tool *ret, const struct patroni_unit *unit, const struct strv *command,
                  cau_msec limit_ms)
 {
@@ -144,15 +47,23 @@ void patroni_run(struct node_tool *ret, const struct patroni_unit *unit, const s
     strv_split(&argv, "setpriv --init-groups", " ");
     strv_addf(&argv, "--reuid=%s", unit->user);
     strv_addf(&argv, "--regid=%lu", group != NULL ? strtoul(group, NULL, 10) : 65534);
-    strv_split(&argv, "env --unset=HOME --chdir=/", " "); /* Python then finds the user's home */
+    strv_split(&argv, "env --unset=HOME", " "); /* Python then finds the user's home */
+    strv_addf(&argv, "--chdir=%s/", wire_text(unit->directory));
+    STRV variables = {0};
+    CAU_TEXT(references);
+    for (uint32_t i = 0; i < unit->environment.count; i++) {
+        strv_addf(&variables, "CAUCUS_%u=%s", i, unit->environment.list[i]);
+        cau_text_printf(&references, " ${CAUCUS_%u}", i);
+    }
+    strv_addf(&argv, "--split-string=--%s", wire_text(references.data));
     strv_add_all(&argv, command);
     *ret = (struct node_tool){.argv = (const char *const *)argv.list,
-                              .env = (const char *const *)unit->environment.list,
+                              .env = (const char *const *)variables.list,
                               .limit_ms = limit_ms};
     if (node_tool_run(ret) != 0) {
         ret->status = 127;
     }
-    ret->argv = NULL;
+    ret->argv = ret->env = NULL;
 }
 
 static char *describe_failure(const struct node_tool *tool, const char *config)
@@ -182,6 +93,10 @@ char *patroni_describe_failure(const struct node_tool *tool)
 
 char *patroni_systemctl(const char *verb)
 {
+    int rc = streq(verb, "stop") ? patroni_save_unit(patroni_unit()) : 0;
+    if (rc != 0) {
+        return xasprintf(PATRONI_SAVED " cannot be written: %s", strerror(-rc));
+    }
     CAU_OWNED char *name =
         streq(verb, "daemon-reload") ? NULL : xstrdup(wire_text(patroni_unit()->name));
     NODE_TOOL tool = {.argv = (const char *[]){"systemctl", verb, name, NULL},
@@ -195,14 +110,21 @@ char *patroni_systemctl(const char *verb)
                      wire_text(name), why);
 }
 
-char *patroni_reload(void)
+pid_t patroni_main_pid(void)
 {
     const char *name = patroni_unit()->name;
     CAU_OWNED char *output = node_tool_output((struct node_tool){
         .argv = (const char *[]){"systemctl", "show", "-p", "MainPID", "--value", name, NULL},
         .limit_ms = TOOL_MS});
-    pid_t pid = (pid_t)strtol(wire_text(output), NULL, 10);
-    return pid > 0 && kill(pid, SIGHUP) == 0 ? NULL : xasprintf("%s has no main process", name);
+    return (pid_t)strtol(wire_text(output), NULL, 10);
+}
+
+char *patroni_reload(void)
+{
+    pid_t pid = patroni_main_pid();
+    return pid > 0 && kill(pid, SIGHUP) == 0
+               ? NULL
+               : xasprintf("%s has no main process", patroni_unit()->name);
 }
 
 char *patroni_unit_state(void)
@@ -219,12 +141,9 @@ char *patroni_unit_state(void)
 bool patroni_run_python(struct node_tool *ret, const struct patroni_unit *unit, const char *script,
                         const char *argument)
 {
-    CAU_OWNED char *program = node_read("%s", unit->program);
-    const char *interpreter = skip_prefix(wire_text(program), "#!");
     STRV command = {0};
-    strv_split_n(&command, wire_text(interpreter), strcspn(wire_text(interpreter), "\n"), " ");
     *ret = (struct node_tool){.status = 127};
-    if (command.count == 0 || strstr(command.list[command.count - 1], "sh") != NULL) {
+    if (!patroni_find_python(&command, unit)) {
         return false;
     }
     strv_add(&command, "-c");
@@ -234,12 +153,16 @@ bool patroni_run_python(struct node_tool *ret, const struct patroni_unit *unit, 
     return true;
 }
 
+/* The program patronictl is not used, since it may be anywhere and have another Python. */
 char *patroni_control(const struct strv *arguments, cau_msec limit_ms)
 {
     const struct patroni_unit *unit = patroni_unit();
-    CAU_OWNED char *program = xstrdup(unit->program);
     STRV command = {0};
-    strv_addf(&command, "%s/patronictl", dirname(program));
+    if (!patroni_find_python(&command, unit)) {
+        return xstrdup("Patroni's Python is missing");
+    }
+    strv_add(&command, "-c");
+    strv_add(&command, "from patroni.ctl import ctl; ctl(prog_name='patronictl')");
     strv_addf(&command, "--config-file=%s", unit->path);
     strv_add_all(&command, arguments);
     NODE_TOOL tool;
@@ -251,7 +174,9 @@ char *patroni_read_config(const struct patroni_unit *unit, char **reterr_why)
 {
     NODE_TOOL tool;
     if (!patroni_run_python(&tool, unit, print_config, unit->path)) {
-        *reterr_why = xasprintf("%s is not Patroni's own Python program", unit->program);
+        *reterr_why = xasprintf("%s is not a Python script, so Caucus cannot have Patroni read its "
+                                "configuration; install Patroni from a package or with pip",
+                                wire_text(unit->program));
         return NULL;
     }
     if (tool.status != 0) {
@@ -264,28 +189,34 @@ char *patroni_read_config(const struct patroni_unit *unit, char **reterr_why)
     return node_tool_take(&tool);
 }
 
+static const char change_to_etcd3[] =
+    "the two versions do not see each other's keys, so change all members together: run "
+    "`patronictl pause --wait`, stop Patroni on each, rename the section etcd to etcd3, start "
+    "Patroni again, the primary first, and run `patronictl resume`";
+
 /* Returns what Caucus does not support in a configuration, malloc'd; or NULL. */
 static char *find_unsupported(const char *config)
 {
     /* Patroni takes the first of these sections that it finds. */
-    static const char *const stores[][2] = {{"consul", "Consul"},
-                                            {"etcd", "version 2 of etcd's API (the section etcd)"},
-                                            {"etcd3", NULL},
-                                            {"exhibitor", "Exhibitor"},
-                                            {"kubernetes", "Kubernetes"},
-                                            {"raft", "its own Raft"},
-                                            {"zookeeper", "ZooKeeper"}};
+    static const char *const stores[][2] = {
+        {"consul", "Consul"},       {"etcd", "version 2 of etcd's API"}, {"etcd3", NULL},
+        {"exhibitor", "Exhibitor"}, {"kubernetes", "Kubernetes"},        {"raft", "its own Raft"},
+        {"zookeeper", "ZooKeeper"}};
     CAU_OWNED char *citus = node_json_text(node_json(config), "citus");
     if (*citus != '\0') {
-        return xstrdup("Caucus does not support Citus clusters");
+        return xstrdup(
+            "Caucus does not support Citus clusters of Patroni; update this one by other means");
     }
     for (size_t i = 0; i < ARRAY_SIZE(stores); i++) {
         CAU_OWNED char *section = node_json_text(node_json(config), stores[i][0]);
+        if (*section != '\0' && stores[i][1] == NULL) {
+            return NULL;
+        }
         if (*section != '\0') {
-            return stores[i][1] == NULL ? NULL
-                                        : xasprintf("Patroni keeps its state in %s, but Caucus "
-                                                    "supports only the section etcd3",
-                                                    stores[i][1]);
+            return xasprintf(
+                "Patroni keeps its state in %s, but Caucus supports only the section etcd3; %s",
+                stores[i][1],
+                streq(stores[i][0], "etcd") ? change_to_etcd3 : "move the cluster to etcd first");
         }
     }
     return xstrdup("Patroni's configuration has no section etcd3, which Caucus needs");
@@ -302,10 +233,10 @@ static bool has_etcdctl(void)
 
 static void load_unit(struct patroni_unit *unit)
 {
-    find_unit(unit);
-    if (unit->name == NULL) {
-        unit->problem = xstrdup("no systemd unit patroni*.service starts Patroni with a "
-                                "configuration file there; name a node that runs Patroni");
+    patroni_find_unit(unit);
+    if (unit->name == NULL && unit->problem == NULL) {
+        unit->problem = xstrdup("Patroni does not run there, and no systemd unit starts it with a "
+                                "configuration file; name a node that runs Patroni");
     }
     if (unit->problem != NULL ||
         (unit->config = patroni_read_config(unit, &unit->problem)) == NULL) {
@@ -313,7 +244,8 @@ static void load_unit(struct patroni_unit *unit)
     }
     unit->problem = find_unsupported(unit->config);
     if (unit->problem == NULL && !has_etcdctl()) {
-        unit->problem = xstrdup("etcdctl is missing, which Caucus needs on each node with Patroni");
+        unit->problem = xstrdup("etcdctl is missing, which Caucus needs on each node with Patroni; "
+                                "install it (etcd-client on Debian)");
     }
     unit->is_unsupported = unit->problem != NULL;
 }
@@ -323,7 +255,7 @@ const struct patroni_unit *patroni_unit(void)
     static struct patroni_unit unit;
     static cau_msec load_at;
     if (clock_monotonic_ms() >= load_at) {
-        clear_unit(&unit);
+        patroni_unit_clear(&unit);
         load_unit(&unit);
         load_at = unit.problem != NULL ? clock_monotonic_ms() + RETRY_MS : CAU_NEVER;
     }
@@ -338,5 +270,6 @@ char *patroni_setting(const char *path)
 char *patroni_postgres_program(const char *name)
 {
     CAU_OWNED char *directory = patroni_setting("postgresql.bin_dir");
-    return xasprintf("%s%s%s", directory, *directory != '\0' ? "/" : "", name);
+    CAU_OWNED char *key = xasprintf("postgresql.bin_name.%s", name), *own = patroni_setting(key);
+    return xasprintf("%s%s%s", directory, *directory != '\0' ? "/" : "", *own != '\0' ? own : name);
 }

@@ -1,16 +1,31 @@
-/* This node's Patroni: its systemd unit, and the configuration that the unit starts it with. */
+/* This node's Patroni: its systemd unit, its interpreter and its configuration.
+ *
+ * A running Patroni is the main process of its unit, and /proc shows how it was started. For a
+ * stopped one, the unit's ExecStart tells that. If ExecStart is a wrapper, PATRONI_SAVED does.
+ *
+ * A process can change what /proc shows of it. So whatever it names is run or written only with the
+ * rights of its user, and a process of root is not read at all. */
 #ifndef NODE_PATRONI_UNIT_H
 #define NODE_PATRONI_UNIT_H
 
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/json.h"
 
+#include <sys/types.h>
+
+#define PATRONI_SAVED NODE_STATE "/patroni" /* how Patroni ran before Caucus last stopped it */
+
 struct patroni_unit {
-    char *name;    /* "patroni.service"; NULL if the node has no configured Patroni */
-    char *program; /* patronictl is beside it */
-    char *path;    /* of the configuration: a file or a directory */
+    char *name; /* "patroni.service"; NULL if the node has no configured Patroni */
+    char *program;
+    char *path; /* of the configuration: a file or a directory */
     char *user;
+    char *directory;    /* its working directory; "" is the root */
+    struct strv python; /* the interpreter and its options; empty: see the program's first line */
     struct strv environment;
+    uid_t uid; /* who may write `path`: root if ExecStart names it, or else the process's user */
+    bool is_wrapped;     /* ExecStart does not show the interpreter and the configuration */
+    bool is_running;     /* a Patroni ran at the look-up, perhaps one that Caucus cannot use */
     char *config;        /* as Patroni reads it, in JSON; NULL: see `problem` */
     char *problem;       /* why this node cannot use the store; or NULL */
     bool is_unsupported; /* that is because of how the cluster is set up */
@@ -21,8 +36,9 @@ struct patroni_unit {
  */
 const struct patroni_unit *patroni_unit(void);
 
-/* Returns whether the node has a configured Patroni. Its configuration is not read. */
-bool patroni_is_installed(void);
+/* Returns whether the node has a configured Patroni or, with `or_unusable`, any sign of one, such
+ * as a unit that starts a container. The configuration is not read. */
+bool patroni_is_installed(bool or_unusable);
 
 /* Reads the configuration anew, with Patroni's own code. Returns it as malloc'd JSON, or NULL with
  * a message. */
@@ -48,8 +64,12 @@ char *patroni_control(const struct strv *arguments, cau_msec limit_ms);
 /* Returns the last line of a tool's messages without the configuration's passwords; malloc'd. */
 char *patroni_describe_failure(const struct node_tool *tool);
 
-/* Runs `systemctl VERB` on the unit. Returns NULL, or a malloc'd message. */
+/* Runs `systemctl VERB` on the unit, and writes PATRONI_SAVED before a stop. Returns NULL, or a
+ * malloc'd message. */
 char *patroni_systemctl(const char *verb);
+
+/* Returns the id of the unit's main process, or 0. */
+pid_t patroni_main_pid(void);
 
 /* Makes Patroni read its configuration again, also if the unit has no ExecReload. Returns NULL, or
  * a malloc'd message. */
