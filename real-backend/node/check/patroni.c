@@ -11,11 +11,27 @@ void probe_identity(const struct probe *probe)
     node_say_note(probe->job, probe->rule, boot);
 }
 
+/* Patroni's release notes ask for 3.1 before 4. This skips it, as from Debian 12 to PGDG. */
+static void check_upgrade(const struct probe *probe)
+{
+    CAU_OWNED char *output = node_tool_output((struct node_tool){
+        .argv = (const char *[]){"apt-cache", "policy", "patroni", NULL}, .limit_ms = PROBE_MS});
+    const char *candidate = strstr(wire_text(output), "Candidate: ");
+    if (candidate != NULL && strstr(output, "Installed: 3.0.") != NULL &&
+        strtol(candidate + strlen("Candidate: "), NULL, 10) >= 4) {
+        probe_say(probe, "apt-mark hold patroni",
+                  "an update would take Patroni from 3.0 to version 4 or later, and a failover "
+                  "between those is not reliable; bring each member to 3.1 or later first");
+    }
+}
+
 void probe_patroni_setup(const struct probe *probe)
 {
     const struct patroni_unit *unit = patroni_unit();
-    if (unit->name != NULL && unit->problem != NULL) {
+    if ((unit->name != NULL || unit->is_running) && unit->problem != NULL) {
         probe_say(probe, "", "%s", unit->problem);
+    } else if (unit->name != NULL) {
+        check_upgrade(probe);
     }
     CAU_OWNED char *why = unit->problem == NULL ? patroni_try_ban() : NULL;
     if (why != NULL) {

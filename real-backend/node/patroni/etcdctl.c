@@ -1,7 +1,24 @@
 /* See etcdctl.h. Everything is passed in the environment, which other users cannot read. */
 #include "real-backend/node/patroni/etcdctl.h"
 
+#include "core/util/clock.h"
+#include "real-backend/node/patroni/keys.h"
+
 #define DEFAULT_PORT "2379"
+#define MEMBERS_FILE                                                                               \
+    NODE_RUN "/etcd-members" /* their URLs, as any process has last learned them                   \
+                              */
+#define LEARN_MS 1500
+#define RETRY_MS 30000
+
+/* Prints "HOST:PORT" for each connection that a process has opened. */
+static const char print_peers[] =
+    "import psutil, sys\n"
+    "process = psutil.Process(int(sys.argv[1]))\n"
+    "sockets = (getattr(process, 'net_connections', None) or process.connections)('tcp')\n"
+    "served = [s.laddr[1] for s in sockets if not s.raddr]\n"
+    "for host, port in {s.raddr for s in sockets if s.raddr and s.laddr[1] not in served}:\n"
+    "    print(('[%s]:%d' if ':' in host else '%s:%d') % (host, port))";
 
 void etcdctl_clear(struct etcdctl *call)
 {
@@ -48,8 +65,9 @@ static void add_login_of_url(struct strv *environment, const char *url)
     }
 }
 
-/* The first of these keys counts. A list is read like a text, since no address has its signs. */
-static void add_endpoints(struct strv *environment, const char *given)
+/* Appends the configured endpoints. The first of these keys counts. A list is read like a text,
+ * since no address has its signs. */
+static void append_configured(struct cau_text *list, struct strv *environment)
 {
     static const char *const keys[] = {"etcd3.proxy", "etcd3.url", "etcd3.hosts", "etcd3.host"};
     STRV addresses = {0};
@@ -59,16 +77,141 @@ static void add_endpoints(struct strv *environment, const char *given)
         strv_split_n(&addresses, text + is_list, strlen(text) - 2 * (size_t)is_list, "\", ");
         add_login_of_url(environment, text);
     }
-    CAU_TEXT(list);
     for (uint32_t i = 0; i < addresses.count; i++) {
-        append_endpoint(&list, addresses.list[i]);
+        append_endpoint(list, addresses.list[i]);
     }
+}
+
+/* ---- the other members ---- */
+
+bool etcdctl_uses_proxy(void)
+{
+    CAU_OWNED char *proxy = patroni_setting("etcd3.proxy");
+    return *proxy != '\0' ||
+           node_json_is_true(node_json(patroni_unit()->config), "etcd3.use_proxies");
+}
+
+/* Returns the first of a member's URLs that other machines can use, or ""; malloc'd. */
+static char *find_usable_url(struct cau_json member, const char *kind)
+{
+    NODE_JSON_EACH (element, node_json_get(member, kind)) {
+        CAU_OWNED char *url = node_json_text(element, "");
+        CAU_OWNED char *hosts = patroni_list_hosts(&(struct strv){&url, 1});
+        if (*hosts != '\0') {
+            return xstrdup(url);
+        }
+    }
+    return xstrdup("");
+}
+
+char *etcdctl_member_url(struct cau_json member)
+{
+    CAU_OWNED char *usable = find_usable_url(member, "clientURLs");
+    CAU_OWNED char *peer = find_usable_url(member, "peerURLs");
+    NODE_JSON_EACH (element, node_json_get(member, "clientURLs")) {
+        CAU_OWNED char *url = node_json_text(element, ""), *host = etcdctl_host_of(url);
+        if (*usable == '\0' && *peer != '\0' && (streq(host, "0.0.0.0") || streq(host, "::"))) {
+            const char *address = skip_to_host(peer);
+            return xasprintf("%.*s%.*s%s", (int)(skip_to_host(url) - url), url,
+                             (int)(strrchr(peer, ':') - address), address, strrchr(url, ':'));
+        }
+    }
+    return xstrdup(usable);
+}
+
+/* Asks at `endpoints` for the URLs of the voters. Returns them malloc'd, or NULL. */
+static char *list_members(const char *endpoints)
+{
+    if (*wire_text(endpoints) == '\0') {
+        return NULL;
+    }
+    ETCDCTL(call);
+    etcdctl_init(&call, "member list", endpoints, LEARN_MS);
+    etcdctl_begin(&call);
+    if (!etcdctl_end(&call)) {
+        return NULL;
+    }
+    CAU_TEXT(list);
+    NODE_JSON_EACH (member, node_json_get(node_json(call.tool.output), "members")) {
+        CAU_OWNED char *url = etcdctl_member_url(member);
+        if (*url != '\0' && !node_json_is_true(member, "isLearner")) {
+            cau_text_item(&list, ",", "%s", url);
+        }
+    }
+    return xstrdup(wire_text(list.data));
+}
+
+/* Returns the members to which Patroni is connected, malloc'd. They have a configured one's port.
+ */
+static char *list_peers(const char *configured)
+{
+    CAU_TEXT(list);
+    CAU_OWNED char *pid = xasprintf("%d", patroni_main_pid());
+    NODE_TOOL tool;
+    STRV peers = {0};
+    patroni_run_python(&tool, patroni_unit(), print_peers, pid);
+    strv_split(&peers, wire_text(tool.output), "\n");
+    for (uint32_t i = 0; i < peers.count; i++) {
+        if (ends_with(peers.list[i], strrchr(configured, ':'))) {
+            cau_text_item(&list, ",", "%.*s%s", (int)(skip_to_host(configured) - configured),
+                          configured, peers.list[i]);
+        }
+    }
+    return cau_text_take(&list);
+}
+
+/* Like Patroni, learns the members from a configured one, once in a process. Older knowledge is
+ * used only if none of those answers. Returns their URLs, or NULL. */
+static const char *learn_members(const char *configured)
+{
+    static char *members;
+    static cau_msec retry_at;
+    if (members != NULL || clock_monotonic_ms() < retry_at) {
+        return members;
+    }
+    CAU_OWNED char *remembered = node_read(MEMBERS_FILE);
+    if ((members = list_members(configured)) == NULL &&
+        (members = list_members(remembered)) == NULL) {
+        CAU_OWNED char *peers = list_peers(configured);
+        members = list_members(peers);
+    }
+    if (members != NULL) {
+        node_write(MEMBERS_FILE, members);
+    }
+    retry_at = clock_monotonic_ms() + RETRY_MS;
+    return members;
+}
+
+/* ---- a call ---- */
+
+static void add_endpoints(struct strv *environment, const char *given)
+{
+    CAU_TEXT(list);
+    append_configured(&list, environment);
     CAU_OWNED char *domain = patroni_setting("etcd3.srv");
-    if (given != NULL || list.size > 0) {
-        strv_addf(environment, "ETCDCTL_ENDPOINTS=%s", given != NULL ? given : list.data);
+    CAU_OWNED char *suffix = patroni_setting("etcd3.srv_suffix");
+    if (given != NULL) {
+        strv_addf(environment, "ETCDCTL_ENDPOINTS=%s", given);
+    } else if (list.size > 0) {
+        STRV members = {0}, known = {0};
+        strv_split(&members, wire_text(etcdctl_uses_proxy() ? NULL : learn_members(list.data)),
+                   ",");
+        strv_split(&known, list.data, ",");
+        for (uint32_t i = 0; i < members.count; i++) {
+            strv_add_once(&known, members.list[i]);
+        }
+        CAU_OWNED char *endpoints = strv_join(&known, ",");
+        strv_addf(environment, "ETCDCTL_ENDPOINTS=%s", endpoints);
     } else if (*domain != '\0') {
         strv_addf(environment, "ETCDCTL_DISCOVERY_SRV=%s", domain);
+        strv_addf(environment, "ETCDCTL_DISCOVERY_SRV_NAME=%s", suffix);
     }
+}
+
+static bool is_switched_off(const char *path)
+{
+    CAU_OWNED char *value = patroni_setting(path);
+    return streq(value, "false");
 }
 
 void etcdctl_init(struct etcdctl *call, const char *words, const char *endpoints,
@@ -85,6 +228,9 @@ void etcdctl_init(struct etcdctl *call, const char *words, const char *endpoints
         if (*value != '\0') {
             strv_addf(&call->environment, "ETCDCTL_%s=%s", variables[i][1], value);
         }
+    }
+    if (is_switched_off("etcd3.verify")) {
+        strv_add(&call->environment, "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true");
     }
     add_endpoints(&call->environment, endpoints);
     strv_split(&call->argv, "etcdctl --write-out=json", " ");
@@ -109,7 +255,11 @@ bool etcdctl_end(struct etcdctl *call)
 char *etcdctl_describe_failure(const struct etcdctl *call)
 {
     CAU_OWNED char *why = patroni_describe_failure(&call->tool);
-    return xasprintf("etcd does not answer, or has no quorum (etcdctl: %.200s)", why);
+    return xasprintf("etcd does not answer, or has no quorum (etcdctl: %.200s)%s", why,
+                     is_switched_off("etcd3.verify_hostname")
+                         ? "; unlike Patroni, etcdctl cannot ignore the host name, so add that to "
+                           "etcd's certificates"
+                         : "");
 }
 
 char *etcdctl_prefix(void)

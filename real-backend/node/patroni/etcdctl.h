@@ -12,7 +12,7 @@ void etcdctl_clear(struct etcdctl *call);
 #define ETCDCTL(name) CAU_AT_END(etcdctl_clear) struct etcdctl name = {0}
 
 /* Prepares a call that prints JSON. `words` are separated by blanks; further ones may be added to
- * `argv`. `endpoints` replaces Patroni's, unless it is NULL. */
+ * `argv`. `endpoints` replaces Patroni's and the other members', unless it is NULL. */
 void etcdctl_init(struct etcdctl *call, const char *words, const char *endpoints,
                   cau_msec timeout_ms);
 
@@ -27,6 +27,13 @@ char *etcdctl_describe_failure(const struct etcdctl *call);
 
 /* Returns "/NAMESPACE/SCOPE/", under which Patroni has its keys; malloc'd. */
 char *etcdctl_prefix(void);
+
+/* Returns whether Patroni reaches etcd only through a proxy or gateway. */
+bool etcdctl_uses_proxy(void);
+
+/* Returns the URL at which other machines reach an element of `etcdctl member list`, or "";
+ * malloc'd. One that advertises 0.0.0.0 is reached at its address for peers. */
+char *etcdctl_member_url(struct cau_json member);
 
 /* Returns the host of a URL, without brackets; malloc'd. */
 char *etcdctl_host_of(const char *url);

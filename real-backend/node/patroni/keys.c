@@ -27,7 +27,7 @@ const char *patroni_keep(struct cau_pool *pool, char *text)
 static void add_host(struct strv *hosts, const char *host)
 {
     if (*host != '\0' && !streq(host, "localhost") && !starts_with(host, "127.") &&
-        !streq(host, "::1")) {
+        !streq(host, "::1") && !streq(host, "0.0.0.0") && !streq(host, "::")) {
         strv_add_once(hosts, host);
     }
 }
@@ -86,6 +86,7 @@ static void parse_member(struct patroni_keys *keys, const char *name, const char
     CAU_OWNED char *api = node_json_text(json, "api_url"), *role = node_json_text(json, "role");
     CAU_OWNED char *source = node_json_text(json, "tags.replicatefrom");
     CAU_OWNED char *priority = node_json_text(json, "tags.failover_priority");
+    CAU_OWNED char *version = node_json_text(json, "version");
     const char *url = patroni_keep(&keys->pool, node_json_text(json, "conn_url"));
     STRV urls = {0};
     strv_add(&urls, api);
@@ -103,6 +104,7 @@ static void parse_member(struct patroni_keys *keys, const char *name, const char
         .nosync = is_ruled_out(json, "tags.nosync", "tags.sync_priority"),
         .nostream = node_json_is_true(json, "tags.nostream"),
         .noloadbalance = node_json_is_true(json, "tags.noloadbalance"),
+        .is_version_3_0 = starts_with(version, "3.0."),
         .replicates_elsewhere = *source != '\0'};
     *ARRAY_APPEND(keys->state.members, keys->state.member_count) = member;
     if (streq(name, keys->state.leader)) {

@@ -28,7 +28,7 @@ bool patroni_has_nofailover(struct cau_json json);
 const char *patroni_keep(struct cau_pool *pool, char *text);
 
 /* Returns the hosts of these URLs and the addresses that they resolve to, separated by blanks;
- * malloc'd. Loopback is left out, because it does not identify a machine. */
+ * malloc'd. Loopback and wildcards are left out, because they do not identify a machine. */
 char *patroni_list_hosts(const struct strv *urls);
 
 #endif

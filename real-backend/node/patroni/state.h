@@ -31,6 +31,7 @@ struct patroni_member {
     bool is_synchronous; /* Patroni lists it as a synchronous standby */
     bool nofailover, nosync, nostream, noloadbalance; /* its tags */
     bool replicates_elsewhere;                        /* it has the tag replicatefrom */
+    bool is_version_3_0;                              /* it cannot safely run beside version 4 */
 };
 
 /* A member of etcd. */
@@ -59,6 +60,7 @@ struct patroni_state {
     struct patroni_member *members;
     struct patroni_voter *voters;
     uint32_t member_count, voter_count;
+    bool uses_proxy;        /* the reporting Patroni does not connect to the voters themselves */
     bool is_unsupported;    /* the problem will not pass */
     bool is_switching;      /* a switchover or failover has been requested, and is due */
     bool primary_is_silent; /* its PostgreSQL does not answer this node */

@@ -20,17 +20,12 @@ struct probes {
     cau_msec due_at;
 };
 
-/* Adds a member's URLs of one kind. Returns the first that other machines can use, or NULL. */
-static const char *add_urls(struct strv *urls, struct cau_json member, const char *kind)
+static void add_urls(struct strv *urls, struct cau_json member, const char *kind)
 {
-    const char *usable = NULL;
     NODE_JSON_EACH (element, node_json_get(member, kind)) {
         CAU_OWNED char *url = node_json_text(element, "");
-        CAU_OWNED char *hosts = patroni_list_hosts(&(struct strv){&url, 1});
         strv_add(urls, url);
-        usable = usable == NULL && *hosts != '\0' ? urls->list[urls->count - 1] : usable;
     }
-    return usable;
 }
 
 /* Adds the voters of `etcdctl member list`, and for each the URL at which to ask it, or "". */
@@ -38,8 +33,9 @@ static void parse_voters(struct probes *probes, struct strv *endpoints, const ch
 {
     NODE_JSON_EACH (member, node_json_get(node_json(output), "members")) {
         STRV urls = {0};
-        const char *endpoint = add_urls(&urls, member, "clientURLs");
-        strv_add(endpoints, endpoint != NULL ? endpoint : urls.count > 0 ? urls.list[0] : "");
+        CAU_OWNED char *endpoint = etcdctl_member_url(member);
+        add_urls(&urls, member, "clientURLs");
+        strv_add(endpoints, *endpoint == '\0' && urls.count > 0 ? urls.list[0] : endpoint);
         add_urls(&urls, member, "peerURLs");
         *ARRAY_APPEND(probes->voters, probes->voter_count) = (struct patroni_voter){
             .name = patroni_keep(&probes->pool, node_json_text(member, "name")),
@@ -124,6 +120,7 @@ void patroni_read_snapshot(struct document_snapshot *ret, bool is_requested)
         keys.state.problem = patroni_keep(&keys.pool, run_probes(&probes, keys.primary_url));
     }
     if (keys.state.problem == NULL) {
+        keys.state.uses_proxy = etcdctl_uses_proxy();
         keys.state.voters = probes.voters;
         keys.state.voter_count = probes.voter_count;
         keys.state.primary_is_silent = streq(probes.silent_url, keys.primary_url);

@@ -1,6 +1,37 @@
 /* The rules for Patroni clusters: see check.h. */
 #include "real-backend/run/check/check.h"
 
+static void check_version_mix(struct check *check)
+{
+    const struct patroni_state *state = &check->snapshot->patroni;
+    const char *old = NULL, *new = NULL;
+    for (uint32_t i = 0; i < state->member_count; i++) {
+        old = state->members[i].is_version_3_0 ? state->members[i].name : old;
+        new = state->members[i].version >= 4 ? state->members[i].name : new;
+    }
+    if (old != NULL && new != NULL) {
+        check_find(check, NULL, "patroni --version",
+                   "%s runs Patroni 3.0 and %s version 4 or later, and a failover between those is "
+                   "not reliable; bring each member to 3.1 or later first",
+                   old, new);
+    }
+}
+
+/* The keys were read, so a majority of etcd works. */
+static void check_gateway(struct check *check)
+{
+    const struct patroni_state *state = &check->snapshot->patroni;
+    uint32_t healthy = 0;
+    for (uint32_t i = 0; i < state->voter_count; i++) {
+        healthy += state->voters[i].is_healthy;
+    }
+    if (state->uses_proxy && healthy < check->snapshot->votes.needed) {
+        check_find(check, NULL, "etcdctl endpoint health --cluster",
+                   "Patroni reaches etcd through a proxy, but Caucus must ask each member for its "
+                   "health; let the nodes of Patroni connect to the members' client URLs");
+    }
+}
+
 void check_patroni_supported(struct check *check)
 {
     const struct patroni_state *state = &check->snapshot->patroni;
@@ -27,6 +58,8 @@ void check_patroni_supported(struct check *check)
                 member->name);
         }
     }
+    check_version_mix(check);
+    check_gateway(check);
     if (check->request->options.policy.pause == CAU_PAUSE_NO_DRAIN) {
         check_find(check, NULL, "caucus policy explain force_pause_no_drain",
                    "force_pause_no_drain would restart a copy of PostgreSQL without protecting it");
