@@ -377,7 +377,8 @@ static void say_node(struct cau_text *text, const struct snapshot *snapshot,
     json_put_bool(&json, "standby", facts->standby == CAU_STANDBY_OTHER);
     json_put_bool(&json, "restart_needed", facts->restart_needed);
     json_put_bool(&json, "storage_degraded", !facts->storage_ok);
-    json_put_bool(&json, "updating_suspended", node->updating_suspended);
+    json_put_bool(&json, "updating_suspended",
+                  node->updating_suspended || node->other_patroni != NULL);
     if (facts->maintenance && facts->standby != CAU_STANDBY_OURS) {
         json_put_bool(&json, "maintenance", true);
     }

@@ -140,7 +140,10 @@ static void take_look(struct asking *asking, const struct wire_look *look)
     asking->has_replied = true;
     snapshot_done(&answer->snapshot);
     int rc = snapshot_read_look(&answer->snapshot, look, asking->question->cluster->kind);
-    if (rc == 0 && keep_look(answer, look)) {
+    if (rc == 0 && real_cluster_is_foreign(asking->question->cluster, look->node.patroni_cluster)) {
+        blame(asking, xstrdup("its Patroni belongs to another cluster"));
+        give_up(asking);
+    } else if (rc == 0 && keep_look(answer, look)) {
         answer->ahead = real_clock_ahead(look, asking->since, clock_wall_ms());
         asking->looked = true;
     } else if (asking->question->cluster->detects_kind && look->node.other_cluster != NULL) {

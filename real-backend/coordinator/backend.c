@@ -209,6 +209,15 @@ static void pass_snapshot(struct real_backend *backend, bool again)
     }
 }
 
+/* A run that was resumed while its contact was down knows such a node only as an excluded one. */
+static bool may_be_foreign(const struct link *link, const char *patroni_cluster)
+{
+    const struct real_options *options = &link->backend->options;
+    return patroni_cluster != NULL && options->cluster->patroni_cluster == NULL
+               ? options->plan->nodes[link->node].excluded
+               : real_cluster_is_foreign(options->cluster, patroni_cluster);
+}
+
 static void take_look(struct link *link, const struct wire_look *look)
 {
     struct real_backend *backend = link->backend;
@@ -219,6 +228,13 @@ static void take_look(struct link *link, const struct wire_look *look)
         backend_say(backend, link->node, xasprintf("its address leads to another node, %s", name));
         lost(link);
         return;
+    }
+    struct wire_look own = *look;
+    if (may_be_foreign(link, look->node.patroni_cluster)) {
+        own.node.lock = own.node.replication = ""; /* these belong to another cluster */
+        own.node.lacks_store = true;
+        own.has_cluster = false;
+        look = &own;
     }
     pass_sentences(link, &look->node);
     cau_msec seen_at = taken_at(link, look, now);

@@ -32,6 +32,8 @@ struct real_cluster {
     struct real_address *addresses; /* nodes that the file names; others: the node's name */
     char **ssh;   /* words before the destination: "ssh", "-F", "/path", ... NULL-ended */
     char *helper; /* caucus-node on this machine: what is run here and copied there */
+    char *
+        patroni_cluster; /* wire_node.patroni_cluster of the first contact that answered; or NULL */
     size_t contact_count, address_count;
     cau_msec large_look_ms; /* of the look before a run */
     enum cluster_kind kind;
@@ -51,6 +53,9 @@ bool real_cluster_is_word(const char *spelled);
 /* Cuts the port off [USER@]HOST[:PORT] and returns it; NULL: there is none. Brackets around an IPv6
  * address go; without them all its colons belong to it. An ssh:// is left for ssh to read. */
 char *real_destination_split(char *destination);
+
+/* Returns whether a node's wire_node.patroni_cluster is not known to be this cluster's. */
+bool real_cluster_is_foreign(const struct real_cluster *cluster, const char *patroni_cluster);
 
 /* Where to find a node: its address, or else its name. */
 const char *real_cluster_destination(const struct real_cluster *cluster, const char *node);

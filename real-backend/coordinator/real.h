@@ -141,8 +141,9 @@ int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
 int real_discover_cluster(struct real_cluster *cluster, cau_msec patience_ms,
                           struct real_answer *ret, char **reterr_why);
 
-/* Adds the snapshot's address of each node that ssh cannot find by its name. */
-void real_cluster_learn_addresses(struct real_cluster *cluster, const struct snapshot *snapshot);
+/* Records which cluster of Patroni has answered, and the address of each node that ssh cannot find
+ * by its name. */
+void real_cluster_learn(struct real_cluster *cluster, const struct real_answer *answer);
 void real_answer_done(struct real_answer *answer);
 
 /* `ahead` of a look that was asked for and heard at these moments of our clock. A slow one is old

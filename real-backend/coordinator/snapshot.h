@@ -47,11 +47,13 @@ struct snapshot_node {
     bool unlisted;              /* a member that Corosync's nodelist lacks: it has no votes */
 
     /* Only in a Patroni cluster. */
-    const char *copy;      /* the name of its member of Patroni; or NULL */
-    char *address;         /* a host at which the others reach it; or NULL */
-    bool has_etcd;         /* a member with a vote */
-    bool lacks_vote;       /* that member does not answer */
-    bool presence_unknown; /* it counts as a member, but only if it can be reached */
+    const char *copy;          /* the name of its member of Patroni; or NULL */
+    char *address;             /* a host at which the others reach it; or NULL */
+    const char *other_patroni; /* the other cluster whose Patroni it carries, once it has been
+                                  asked; or NULL */
+    bool has_etcd;             /* a member with a vote */
+    bool lacks_vote;           /* that member does not answer */
+    bool presence_unknown;     /* it counts as a member, but only if it can be reached */
 };
 
 struct snapshot {

@@ -22,7 +22,7 @@
 #include "real-backend/node/cluster/look_cluster.h"
 #include "real-backend/node/kinds.h"
 #include "real-backend/node/pace.h"
-#include "real-backend/node/patroni/unit.h"
+#include "real-backend/node/patroni/etcdctl.h"
 #include "real-backend/node/replication/probe.h"
 #include "real-backend/node/replication/process.h"
 #include "real-backend/node/sbd.h"
@@ -271,10 +271,21 @@ static void answer_asked(struct watch *watch)
     watch->tries = 0;
 }
 
+/* Returns wire_node.patroni_cluster, malloc'd. */
+static char *name_patroni_cluster(void)
+{
+    const struct patroni_unit *unit = patroni_unit();
+    if (unit->config != NULL) {
+        return etcdctl_prefix();
+    }
+    return unit->is_running ? xstrdup(WIRE_UNKNOWN_CLUSTER) : NULL;
+}
+
 static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
 {
     const struct node_texts *now = &watch->now;
     const struct look_cluster *cluster = &watch->seen;
+    CAU_OWNED char *patroni = watch->kind == KIND_PATRONI ? name_patroni_cluster() : NULL;
     struct wire_said said = {.kind = WIRE_LOOKED, .n = asked};
     said.look = (struct wire_look){.asked = asked, .at = at, .age_ms = age};
     said.look.node =
@@ -301,6 +312,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                            .old_kernel = watch->kernel.passed_over,
                            .follows_shutdown = watch->follows_shutdown,
                            .other_cluster = watch->other_cluster,
+                           .patroni_cluster = patroni,
                            .lacks_store = now->lacks_store,
                            .apart = now->apart};
     said.look.has_cluster = watch->cluster;

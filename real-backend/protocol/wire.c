@@ -248,7 +248,7 @@ static const struct cau_field node_rows[] = {
     PLAIN(struct wire_node, old_kernel, BOOL),    PLAIN(struct wire_node, follows_shutdown, BOOL),
     PLAIN(struct wire_node, sbd_delay_ms, UINT),  PLAIN(struct wire_node, other_cluster, TEXT),
     PLAIN(struct wire_node, lacks_store, BOOL),   PLAIN(struct wire_node, seen_epoch, UINT),
-    PLAIN(struct wire_node, inhibitors, TEXT),
+    PLAIN(struct wire_node, inhibitors, TEXT),    PLAIN(struct wire_node, patroni_cluster, TEXT),
 };
 static const struct cau_fields node = WIRE_FIELDS(struct wire_node, "node", node_rows);
 

@@ -251,6 +251,8 @@ struct wire_request {
 #define WIRE_RUNS_PATRONI   "Patroni"
 #define WIRE_RUNS_ETCD      "etcd"
 
+#define WIRE_UNKNOWN_CLUSTER "unknown" /* a Patroni runs whose configuration cannot be read */
+
 /* What only the node itself knows. */
 struct wire_node {
     const char *name; /* uname -n */
@@ -269,8 +271,10 @@ struct wire_node {
         *replication;   /* of the databases whose primary it has: see coordinator/replication.h */
     const char *sbd;    /* why it does not read a majority of its SBD disks, or "" */
     const char *kernel; /* uname -r */
-    const char *other_cluster;  /* WIRE_RUNS_...: software of another kind than it was asked as */
-    const char *inhibitors;     /* the programs that block a shutdown, or "" */
+    const char *other_cluster; /* WIRE_RUNS_...: software of another kind than it was asked as */
+    const char
+        *patroni_cluster;   /* "/NAMESPACE/SCOPE/" of its Patroni, WIRE_UNKNOWN_CLUSTER or NULL */
+    const char *inhibitors; /* the programs that block a shutdown, or "" */
     const char *waiting_kernel; /* a newer one that is installed, or "" */
     uint64_t sbd_delay_ms;      /* by which sbd delays each start of Pacemaker, if it is in use */
     uint64_t seen_epoch;        /* the highest epoch of the lock that it has seen, or 0 */

@@ -312,6 +312,10 @@ int run_capture_request(struct run_captured *ret, struct run_request *request,
                         bool for_plan)
 {
     CAU_TEXT(notes);
+    if (answer->snapshot.kind == KIND_PATRONI) { /* finds the hosts of other clusters */
+        run_nodes_done(run_nodes_ask(cluster, &answer->snapshot, NULL, NULL, NULL, RUN_ASK_MS),
+                       &answer->snapshot);
+    }
     CAU_OWNED char *cib = capture_cib_of(answer, &notes);
     struct real_texts *approved = real_texts_new();
     int code = request->approved != NULL ? load_approved(approved, request, answer) : 0;

@@ -45,7 +45,8 @@ void run_nodes_parse_drain(struct run_told *told, const struct snapshot *snapsho
 
 /* One node while it is asked. */
 struct asking {
-    const struct snapshot *snapshot;
+    const struct real_cluster *cluster;
+    struct snapshot *snapshot;
     struct snapshot_node *node;
     struct run_told *told;
     struct wire_request requests[5];
@@ -58,12 +59,24 @@ static bool must_succeed(const struct wire_request *request)
     return request->verb == WIRE_CHECK || request->packages.list_installed;
 }
 
+/* A member whose configuration cannot be read is still this cluster's. */
+static void record_other_patroni(const struct asking *asking, const char *name)
+{
+    if (real_cluster_is_foreign(asking->cluster, name) &&
+        (asking->node->copy == NULL || !streq(name, WIRE_UNKNOWN_CLUSTER))) {
+        char *copy = xstrdup(name);
+        cau_pool_add(&asking->snapshot->pool, copy);
+        asking->node->other_patroni = copy;
+    }
+}
+
 static void take(void *ctx, const struct wire_said *said)
 {
     struct asking *asking = ctx;
     if (said->kind == WIRE_LOOKED) {
         struct cau_node_facts *facts = &asking->node->facts;
         const struct wire_node *self = &said->look.node;
+        record_other_patroni(asking, self->patroni_cluster);
         facts->restart_needed = self->restart_needed;
         facts->old_kernel = self->old_kernel;
         facts->kernel_failed = self->kernel_failed;
@@ -111,6 +124,7 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
             continue;
         }
         asking[i] = (struct asking){
+            .cluster = cluster,
             .snapshot = snapshot,
             .node = node,
             .told = &told[i],
@@ -199,7 +213,8 @@ bool run_takes_part(const struct snapshot_node *node, const struct cau_options *
 {
     const struct strv excluded = {options->exclude, options->exclude_count};
     const struct strv only = {options->only_nodes, options->only_node_count};
-    return !node->updating_suspended && !strv_contains(&excluded, node->name) &&
+    return !node->updating_suspended && node->other_patroni == NULL &&
+           !strv_contains(&excluded, node->name) &&
            (only.count == 0 || strv_contains(&only, node->name));
 }
 

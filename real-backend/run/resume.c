@@ -247,7 +247,7 @@ static int check_holder(struct run *run, uint64_t *ret_epoch)
         return session_sudo_refuser() != NULL ? CAU_EXIT_INPUT : 0;
     }
     run->cluster.large_look_ms = trim_look_ms(&answer.look);
-    real_cluster_learn_addresses(&run->cluster, &answer.snapshot);
+    real_cluster_learn(&run->cluster, &answer);
     if (!is_current(&answer.snapshot)) {
         return 0;
     }

@@ -258,6 +258,8 @@ static char *format_remarks(const struct shown *shown)
         standby_words[facts->standby],
         facts->maintenance ? "maintenance" : "",
         shown->node->updating_suspended ? "excluded from runs" : "",
+        shown->node->other_patroni != NULL ? "has another cluster's Patroni, not updated by runs"
+                                           : "",
         facts->kind != CAU_KIND_MEMBER ? "remote or guest node, not updated by runs" : "",
         facts->restart_needed && shown->turn == NULL ? "has to restart because of an earlier update"
                                                      : "",

@@ -157,6 +157,7 @@ void real_cluster_done(struct real_cluster *cluster)
     free(cluster->spelled);
     free(cluster->expected_name);
     free(cluster->helper);
+    free(cluster->patroni_cluster);
     *cluster = (struct real_cluster){0};
 }
 

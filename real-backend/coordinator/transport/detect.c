@@ -34,8 +34,16 @@ static bool ssh_knows(const struct real_cluster *cluster, const char *name)
     return true;
 }
 
-void real_cluster_learn_addresses(struct real_cluster *cluster, const struct snapshot *snapshot)
+bool real_cluster_is_foreign(const struct real_cluster *cluster, const char *patroni_cluster)
 {
+    return *wire_text(cluster->patroni_cluster) != '\0' && patroni_cluster != NULL &&
+           !streq(cluster->patroni_cluster, patroni_cluster);
+}
+
+void real_cluster_learn(struct real_cluster *cluster, const struct real_answer *answer)
+{
+    const struct snapshot *snapshot = &answer->snapshot;
+    cau_replace(&cluster->patroni_cluster, xstrdup(wire_text(answer->look.node.patroni_cluster)));
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         bool is_listed = real_cluster_destination(cluster, node->name) != node->name;
@@ -57,7 +65,7 @@ int real_discover_cluster(struct real_cluster *cluster, cau_msec patience_ms,
         code = real_ask_cluster(cluster, patience_ms, ret, reterr_why);
     }
     if (code == 0) {
-        real_cluster_learn_addresses(cluster, &ret->snapshot);
+        real_cluster_learn(cluster, ret);
     }
     return code;
 }
