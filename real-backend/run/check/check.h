@@ -141,7 +141,7 @@ check_step check_qdevice, check_drains, check_drain_waits;
 
 /* patroni.c */
 check_step check_patroni_supported, check_distinct_machines, check_ask_etcd, check_etcd,
-    check_ask_patroni_runs;
+    check_ask_patroni_runs, check_shared_etcd;
 
 /* scripts.c */
 check_step check_ask_scripts;

@@ -66,6 +66,21 @@ void check_patroni_supported(struct check *check)
     }
 }
 
+void check_shared_etcd(struct check *check)
+{
+    EACH_NODE(i)
+    {
+        const struct snapshot_node *node = &check->snapshot->nodes[i];
+        if (node->other_patroni != NULL) {
+            CAU_OWNED char *remedy = check_command("caucus check", node->name);
+            check_find(check, node->name, remedy,
+                       "has the Patroni of another cluster (%s), so runs leave it out; update it "
+                       "with that cluster",
+                       node->other_patroni);
+        }
+    }
+}
+
 static const char *find_identity(const struct check *check, uint32_t node)
 {
     const struct run_pairs *notes = &check->told[node].notes;

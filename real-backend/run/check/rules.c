@@ -607,6 +607,10 @@ const struct check_rule check_rules[] = {
     /* Each member of a Patroni cluster's etcd answers, and `etcd.service` is not disabled. */
     {"etcd", CHECK_PATRONI | CHECK_ERROR | CHECK_QUICK, check_ask_etcd, check_etcd,
      "systemctl status etcd"},
+    /* Names each member of etcd whose machine has the Patroni of another cluster. Runs leave it
+     * out.
+     */
+    {"shared-etcd", CHECK_PATRONI | CHECK_NOTE | CHECK_QUICK, NULL, check_shared_etcd, NULL},
     /* No two nodes of a Patroni cluster are the same machine. */
     {"distinct-machines",
      CHECK_PATRONI | CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY, ask,
