@@ -23,6 +23,7 @@ void patroni_unit_clear(struct patroni_unit *unit)
     free(unit->program);
     free(unit->path);
     free(unit->user);
+    free(unit->group);
     free(unit->directory);
     strv_clear(&unit->python);
     strv_clear(&unit->environment);

@@ -41,12 +41,10 @@ bool patroni_is_installed(bool or_unusable)
 void patroni_run(struct node_tool *ret, const struct patroni_unit *unit, const struct strv *command,
                  cau_msec limit_ms)
 {
-    CAU_OWNED char *group = node_tool_output((struct node_tool){
-        .argv = (const char *[]){"id", "-g", "--", unit->user, NULL}, .limit_ms = TOOL_MS});
     STRV argv = {0};
     strv_split(&argv, "setpriv --init-groups", " ");
     strv_addf(&argv, "--reuid=%s", unit->user);
-    strv_addf(&argv, "--regid=%lu", group != NULL ? strtoul(group, NULL, 10) : 65534);
+    strv_addf(&argv, "--regid=%s", wire_text(unit->group));
     strv_split(&argv, "env --unset=HOME", " "); /* Python then finds the user's home */
     strv_addf(&argv, "--chdir=%s/", wire_text(unit->directory));
     STRV variables = {0};
@@ -237,6 +235,11 @@ static void load_unit(struct patroni_unit *unit)
     if (unit->name == NULL && unit->problem == NULL) {
         unit->problem = xstrdup("Patroni does not run there, and no systemd unit starts it with a "
                                 "configuration file; name a node that runs Patroni");
+    }
+    if (unit->name != NULL) {
+        CAU_OWNED char *group = node_tool_output((struct node_tool){
+            .argv = (const char *[]){"id", "-g", "--", unit->user, NULL}, .limit_ms = TOOL_MS});
+        unit->group = xasprintf("%lu", group != NULL ? strtoul(group, NULL, 10) : 65534);
     }
     if (unit->problem != NULL ||
         (unit->config = patroni_read_config(unit, &unit->problem)) == NULL) {

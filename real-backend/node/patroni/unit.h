@@ -20,6 +20,7 @@ struct patroni_unit {
     char *program;
     char *path; /* of the configuration: a file or a directory */
     char *user;
+    char *group;        /* the number of that user's own */
     char *directory;    /* its working directory; "" is the root */
     struct strv python; /* the interpreter and its options; empty: see the program's first line */
     struct strv environment;

@@ -70,6 +70,7 @@ bool patroni_describe_server(struct postgres_server *ret)
     }
     ret->service = PATRONI_SERVICE;
     ret->user = unit->user;
+    ret->group = unit->group; /* the data directory is only what a process has named */
     ret->psql = patroni_keep(pool, patroni_postgres_program("psql"));
     ret->libraries = "";
     ret->host = choose_host(lines);

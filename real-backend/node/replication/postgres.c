@@ -94,7 +94,9 @@ void postgres_begin_command(struct strv *argv, const struct postgres_server *ser
     strv_split(argv, "setpriv --reuid", " ");
     strv_add(argv, server->user);
     strv_add(argv, "--regid");
-    strv_addf(argv, "%u", stat(path, &about) == 0 ? (unsigned)about.st_gid : NO_GROUP);
+    CAU_OWNED char *of_data =
+        xasprintf("%u", stat(path, &about) == 0 ? (unsigned)about.st_gid : NO_GROUP);
+    strv_add(argv, server->group != NULL ? server->group : of_data);
     strv_split(argv, "--init-groups env HOME=", " ");
     strv_addf(argv, "LD_LIBRARY_PATH=%s", server->libraries);
 }

@@ -15,6 +15,7 @@ struct postgres_server {
     const char *service; /* for the report */
     const char *data;    /* its data directory */
     const char *user;    /* of the system, as whom psql runs */
+    const char *group;   /* NULL: that of the data directory */
     const char *psql, *libraries;
     const char *host; /* "": psql's default */
     const char *port, *login, *password, *database;
