@@ -28,7 +28,7 @@ enum tb_packages { TB_APT, TB_DNF, TB_ZYPPER, TB_MANAGERS };
 /* A Patroni cluster instead of Pacemaker; texts/node-patroni configures it. */
 struct tb_patroni {
     bool enabled;
-    const char *synchronous; /* NULL, "on" or "strict" */
+    const char *synchronous; /* NULL, "on", "strict" or "quorum" */
     uint32_t etcd_hosts;     /* so many nodes, the last ones of the scenario, run only etcd */
     bool bad_update;         /* TB_BAD_UPDATE keeps Patroni from starting */
 };

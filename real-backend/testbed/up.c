@@ -65,7 +65,8 @@ static const struct cau_flag flags[] = {
     {"--patroni", NULL,
      "run PostgreSQL under Patroni and etcd on the N nodes, instead of Pacemaker", CAU_FLAG_TRUTH,
      CAU_FLAG_AT(wish, setup.patroni.enabled)},
-    {"--synchronous", "on|strict", "with --patroni: replicate in this synchronous mode",
+    {"--synchronous", "on|strict|quorum",
+     "with --patroni: replicate in this synchronous mode; quorum needs --suite trixie",
      CAU_FLAG_WORD, CAU_FLAG_AT(wish, setup.patroni.synchronous)},
     {"--etcd-hosts", "N",
      "with --patroni: add N nodes that run only etcd; with 3 or more, the other nodes run no etcd",
@@ -191,6 +192,9 @@ static const char *find_patroni_conflict(const struct wish *wish, const struct t
     }
     if (suite->patroni_packages == NULL || setup->packages != TB_APT) {
         return "--patroni needs the suite bookworm or trixie, and apt";
+    }
+    if (streq(patroni->synchronous, "quorum") && suite->patroni_version < 4) {
+        return "--synchronous quorum needs Patroni 4; add --suite trixie";
     }
     return patroni->synchronous != NULL && wish->nodes < 2 ? "--synchronous needs at least 2 nodes"
                                                            : NULL;

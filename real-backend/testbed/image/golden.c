@@ -180,9 +180,10 @@ static int put_patroni(const struct golden *g)
     const struct scenario *s = g->scenario;
     const struct tb_patroni *patroni = &g->setup->patroni;
     const uint32_t copies = s->node_count - patroni->etcd_hosts;
+    const char *mode = patroni->synchronous != NULL ? "true" : "false";
     CAU_TEXT(text);
     cau_text_printf(&text, "SCOPE=%s\nSYNCHRONOUS=%s\nSTRICT=%s\n", s->cluster,
-                    patroni->synchronous != NULL ? "true" : "false",
+                    streq(patroni->synchronous, "quorum") ? "quorum" : mode,
                     streq(patroni->synchronous, "strict") ? "true" : "false");
     append_node_names(&text, "PATRONI_NODES", s, 0, copies);
     append_node_names(&text, "ETCD_NODES", s,

@@ -15,9 +15,9 @@
     "busybox-static,libcjson1,libxml2,"
 
 static const struct tb_suite suites[] = {
-    {"bullseye", EVERYWHERE "libuv1", NULL, true},
-    {"bookworm", EVERYWHERE "libuv1", PATRONI "libuv1", false},
-    {"trixie", EVERYWHERE "libuv1t64", PATRONI "libuv1t64", false},
+    {"bullseye", EVERYWHERE "libuv1", NULL, 0, true},
+    {"bookworm", EVERYWHERE "libuv1", PATRONI "libuv1", 3, false},
+    {"trixie", EVERYWHERE "libuv1t64", PATRONI "libuv1t64", 4, false},
 };
 
 const struct tb_manager tb_managers[] = {

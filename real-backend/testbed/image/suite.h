@@ -8,6 +8,7 @@ struct tb_suite {
     const char *name;
     const char *packages;         /* a comma between them */
     const char *patroni_packages; /* instead of those; NULL: not supported */
+    unsigned patroni_version;     /* the major version */
     bool pacemaker_2_0;
 };
 

@@ -180,7 +180,7 @@ predicted_crash() {
     expect_close "the simulated downtime" "$(reported_downtime simulated)" "$(longest_pause)"
 }
 is_primary() { [ "$(primary)" = "$1" ]; }
-is_synchronous() { [ "$(sql "select sync_state from pg_stat_replication where application_name = '$1'")" = sync ]; }
+is_synchronous() { [[ $(sql "select sync_state from pg_stat_replication where application_name = '$1'") =~ ^(sync|quorum)$ ]]; }
 
 # The update keeps Patroni from starting. The run stops after one node, and the advised rollback repairs that.
 bad_update() {
