@@ -64,10 +64,13 @@ await_write() { until_true 180 "the client cannot write" wrote_more_than "$(writ
 start_client() { # $work/writes gets "ID TIME" for each acknowledged write
     local node addresses=()
     for node in "${copies[@]}"; do addresses+=("$(address_of "$node")"); done
+    start_client_at "${addresses[@]}"
+}
+start_client_at() { # ADDRESS...
     sql 'set client_min_messages = warning; drop table if exists writes; create table writes (id bigint primary key)' ||
         fail "cannot create the client's table"
     : >"$work/writes"
-    exec_outside "$real/patroni/client.py" "${addresses[@]}" >>"$work/writes" </dev/null &
+    exec_outside "$real/patroni/client.py" "$@" >>"$work/writes" </dev/null &
     client=$!
     started+=("$client")
     await_write
