@@ -32,9 +32,13 @@ expect_as_before() { # since `before=$(fingerprint)`
 expect_no_pacemaker() { # FILE...
     ! grep -iE 'pacemaker|corosync|crm_|cibadmin|stonith|fenc' "$@" || fail "a message speaks of Pacemaker"
 }
+# In quorum mode, the commits on a new primary wait until a standby follows it, or until Patroni's next cycle needs none.
+# Plans and reports end the outage with the promotion, so the client may measure up to one cycle more.
 expect_close() { # WHAT SECONDS MEASURED: within 25 % or 5 s
+    local cycle=0
     say "$1: $2 s; the client measured $3 s"
-    awk -v a="$2" -v b="$3" 'BEGIN { d = a > b ? a - b : b - a; exit !(d <= 5 || d <= b / 4) }' ||
+    ! on node1 grep -q 'synchronous_mode: quorum' /etc/patroni/config.yml || cycle=10
+    awk -v a="$2" -v b="$3" -v cycle=$cycle 'BEGIN { d = a > b ? a - b : b - a - cycle; exit !(d <= 5 || d <= b / 4) }' ||
         fail "that is too far apart"
 }
 longest_pause() { printf '%s\n' 0 "${pauses[@]}" | sort -n | tail -n 1; }
