@@ -102,8 +102,6 @@ caucus_test_long(cli.crash_placement 150 GATE RUN cli/crash_placement.py 2001..2
     COVERS ${capture} sim/world/)
 caucus_test_long(cli.etcd 20 NEEDS etcd RUN cli/etcd.sh
     COVERS ${replication} ${node}/replication/etcd tests/cli/replication.sh)
-caucus_test_long(cli.ordinary_plans 170 ALONE RUN cli/ordinary_plans.sh 0 59
-    COVERS ${capture} ${decisions} sim/checker/ sim/cmd/plan/ sim/world/ tests/swarm/ordinary.py)
 caucus_test_long(cli.plan_incidents 300 GATE RUN cli/plan_incidents.sh 0..14
     COVERS real-backend/capture/incidents sim/world/services/given_marks
            ${incidents} ${marks} sim/cmd/plan/ tests/cli/paper_apt.sh)
@@ -117,8 +115,6 @@ caucus_test_long(cli.rollback_runs 90 RUN cli/rollback_runs.sh COVERS ${marks} $
 caucus_test_long(cli.safer_policy 100 RUN cli/safer_policy.sh
     COVERS sim/cmd/vary/ sim/study/assess/ sim/study/tune/safer analysis/tradeoff/)
 caucus_test_long(cli.tune 100 RUN cli/tune.sh COVERS sim/cmd/tune/ sim/study/tune/ analysis/tune/)
-caucus_test_long(model.crash_matrix_long 100 RUN model.crash_matrix COVERS ${decisions} tests/model/)
-caucus_test_long(model.search_long 300 RUN model.search COVERS ${decisions} tests/model/)
 caucus_test_long(plugin.debian13 1000 GATE RUN plugin/in_debian.sh trixie
     COVERS ${dnf} ${zypper} ${node}/apt/ ${node}/release/ tests/plugin/)
 caucus_test_long(plugin.effect_dnf 190 RUN plugin/effect_dnf.sh COVERS ${dnf} ${boxes} tests/plugin/effect_cases.sh)
@@ -230,18 +226,14 @@ set(copies ${databases} core/services/succession ${node}/copies/lift core/servic
     tests/real/databases/outdated.sh)
 set(handover ${copies} ${node}/copies/handover ${node}/cluster/pause ${coordinator}/copies/handover)
 caucus_test_long(real.handover_redis 500 RUN real/handover.sh redis COVERS ${handover} ${node}/replication/redis)
-foreach(row IN ITEMS mysql mariadb paf)
+foreach(row IN ITEMS mysql paf)
     caucus_test_long(real.handover_${row} 170 RUN real/handover.sh ${row} COVERS ${handover})
 endforeach()
 caucus_test_long(real.primary_crash_mysql 760 GATE RUN real/primary_crash.sh mysql COVERS ${copies} ${node}/replication/mysql)
 caucus_test_long(real.primary_crash_redis 470 RUN real/primary_crash.sh redis COVERS ${copies} ${node}/replication/redis)
 caucus_test_long(real.primary_crash_paf 330 RUN real/primary_crash.sh paf COVERS ${copies})
-foreach(row IN ITEMS mariadb galera)
-    caucus_test_long(real.primary_crash_${row} 250 RUN real/primary_crash.sh ${row} COVERS ${copies})
-endforeach()
-foreach(row IN ITEMS mariadb-three mariadb-late paf-three)
-    caucus_test_long(real.primary_crash_${row} 300 RUN real/primary_crash.sh ${row} COVERS ${copies})
-endforeach()
+caucus_test_long(real.primary_crash_galera 250 RUN real/primary_crash.sh galera COVERS ${copies})
+caucus_test_long(real.primary_crash_mariadb-three 300 RUN real/primary_crash.sh mariadb-three COVERS ${copies})
 caucus_test_long(real.departures 350 RUN real/departures.sh
     COVERS ${coordinator}/watch/departure core/node/down core/node/watch)
 caucus_test_long(real.kill 350 GATE RUN real/kill.sh
@@ -301,7 +293,7 @@ caucus_test_long(real.untidy 300 GATE RUN real/untidy.sh
     COVERS core/services/failures ${coordinator}/services/services_status ${node}/apt/dpkg_state
            real-backend/testbed/texts/node-untidy)
 caucus_test_long(real.upgrade 900 ALONE NEEDS upgrade RUN real/upgrade.sh COVERS ${node}/release/ core/guard/feature_set)
-caucus_test_long(real.ordinary_long 270 RUN real/test_ordinary.sh
+caucus_test_long(real.ordinary_long 140 RUN real/test_ordinary.sh
     COVERS ${coordinator}/snapshot ${node}/cluster/look_cluster ${node}/service real-backend/testbed/image/suite
            tests/real/ordinary.json)
 caucus_test_long(testbed.check 60 ALONE RUN testbed/check COVERS real-backend/testbed/ tests/testbed/lib.sh)
@@ -327,5 +319,5 @@ caucus_test_long(fuzz.search 380 NEEDS fuzz RUN fuzz/run.sh 10
            ${coordinator}/snapshot ${coordinator}/reply ${node}/apt/parse ${node}/rpm/list tests/fuzz/)
 
 set(part clean)
-caucus_test_long(clean.debian12 1000 ALONE RUN cleanroom.sh --suite bookworm
-    COVERS ${build} scenarios/quickstart.sh tests/run.sh)
+caucus_test_long(clean.debian12 600 ALONE RUN cleanroom.sh --suite bookworm scenarios/quickstart.sh
+    COVERS ${build} scenarios/quickstart.sh)

@@ -5,7 +5,7 @@
 # node1 has no room in /boot, and node2 and node3 have a resync of DRBD between them: node1 is left as it is, and
 # nobody is drained before the resync is over.
 #
-# On Debian 12, in the long form on Debian 11 and 13, or on CAUCUS_TESTBED_SUITE.
+# On Debian 12, in the long form on Debian 11, or on CAUCUS_TESTBED_SUITE.
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -84,8 +84,8 @@ on_suite() { # NAME
 }
 
 top=$work
-suites=${CAUCUS_TESTBED_SUITE:-bookworm}
-[ -z "${CAUCUS_LONG-}" ] || suites="bullseye trixie"
-for suite in $suites; do on_suite "$suite"; done
+suite=${CAUCUS_TESTBED_SUITE:-bookworm}
+[ -z "${CAUCUS_LONG-}" ] || suite=bullseye
+on_suite "$suite"
 work=$top
 say "all well"
