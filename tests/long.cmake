@@ -266,6 +266,17 @@ caucus_test_long(real.patroni_conformance 300 NEEDS patroni RUN real/patroni/con
 set(balancer ${patroni_backend} ${node}/replication/postgres tests/real/patroni/reader.py)
 caucus_test_long(real.patroni_balancer_3 350 NEEDS patroni RUN real/patroni/balancer.sh --synchronous strict COVERS ${balancer})
 caucus_test_long(real.patroni_balancer_4 350 NEEDS patroni RUN real/patroni/balancer.sh --suite trixie COVERS ${balancer})
+caucus_test_long(real.patroni_layouts 400 NEEDS patroni RUN real/patroni/layouts.sh
+    COVERS ${patroni_backend} tests/real/patroni/install.sh)
+caucus_test_long(real.patroni_shared_etcd 250 NEEDS patroni RUN real/patroni/shared_etcd.sh
+    COVERS ${patroni_backend} tests/real/patroni/install.sh)
+caucus_test_long(real.patroni_settings 250 NEEDS patroni RUN real/patroni/settings.sh
+    COVERS ${patroni_backend} ${node}/replication/upkeep ${node}/replication/shutdown_proof ${run}/account/databases)
+caucus_test_long(real.patroni_work 450 NEEDS patroni RUN real/patroni/work.sh
+    COVERS ${patroni_backend} ${node}/replication/postgres ${node}/replication/senders ${coordinator}/services/dependents
+           tests/real/patroni/consumer.py)
+caucus_test_long(real.patroni_replicas 450 NEEDS patroni RUN real/patroni/replicas.sh
+    COVERS ${patroni_backend} ${node}/replication/postgres)
 function(caucus_test_patroni name seconds case) # the further arguments are for the testbed
     caucus_test_long(real.patroni_${name} ${seconds} NEEDS patroni RUN real/patroni/runs.sh ${case} ${ARGN}
         COVERS ${patroni_backend})

@@ -32,9 +32,9 @@ static const struct place {
     {REMOVAL_HISTORY, NODE_STATE "/{keep-runs,role.log{,.old},{exec,hotfix}-done{,.next}}", NULL},
     {REMOVAL_PACKAGES, UNDO_ROOT "/" RUN_ID, "the old packages in " UNDO_ROOT},
     {REMOVAL_STATE,
-     NODE_STATE
-     "/{kernel,old-kernels,trial-failed,start-again,apt-begun,{apt,rpm}-missing,"
-     "rpm-{advised,broken,unfinished},ucf-answers,patroni,store.json{,.lock},holder,marks}",
+     NODE_STATE "/{kernel,old-kernels,trial-failed,start-again,apt-begun,{apt,rpm}-missing,"
+                "rpm-{advised,broken,unfinished},ucf-answers,patroni,postgresql-restart,"
+                "store.json{,.lock},holder,marks}",
      NULL},
     {REMOVAL_STATE, RPM_CACHE "/{dnf,zypper,dead-sources,other-sources}", NULL},
     {REMOVAL_STATE, "/var/{cache/apt/archives/partial/caucus,lib/apt/caucus-release}", NULL},

@@ -1,8 +1,8 @@
 /* See dependents.h. */
 #include "real-backend/coordinator/services/dependents.h"
 
+#include "core/util/json.h"
 #include "real-backend/coordinator/replication.h"
-#include "real-backend/node/base/json.h"
 
 static void append_work(struct cau_text *text, const struct guard *guard,
                         const struct service *service, const char *node, const char *drained)
@@ -51,8 +51,8 @@ static bool has_slot(const char *report, const struct service *service, const ch
 /* Patroni copies its permanent slots to each replica, but only while that has no ban. */
 static bool is_copied(const struct snapshot *snapshot, const char *slot)
 {
-    CAU_OWNED char *setting = node_json_text(node_json(snapshot->patroni.slots), slot);
-    return *setting != '\0';
+    JSON_OWNED *slots = cJSON_Parse(wire_text(snapshot->patroni.slots));
+    return json_get(slots, slot) != NULL;
 }
 
 enum { COPIED = 1, NOT_COPIED = 2 };

@@ -328,7 +328,7 @@ static void postgresql_units(const struct probe *probe)
         bool is_idle = streq(unit, patterns[0]) && node_has("/usr/bin/pg_ctlcluster") &&
                        !has_automatic_cluster();
         if (pkg_fits_one(patterns, ARRAY_SIZE(patterns), unit) && !is_idle &&
-            !probe_is_masked(unit) && patroni_is_installed()) {
+            !probe_is_masked(unit) && patroni_is_installed(false)) {
             report_enabled_unit(
                 probe, unit,
                 "starts PostgreSQL at boot without Patroni, which can make a second primary");

@@ -8,6 +8,7 @@
 
 #include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/patroni/unit.h"
 #include "real-backend/node/replication/client.h"
 #include "real-backend/node/replication/patroni.h"
 #include "real-backend/node/replication/user_probe.h"
@@ -142,7 +143,8 @@ static void start_worker(struct replication_probe *probe)
 {
     int ends[2];
     probe->start_at = clock_monotonic_ms() + SEARCH_MS;
-    if (probe->report == NULL && !db_is_running(false)) {
+    if (probe->report == NULL &&
+        (probe->of_patroni ? patroni_unit()->config == NULL : !db_is_running(false))) {
         return;
     }
     cau_replace(&probe->report, xstrdup(UNKNOWN("the primary" PROBE_PENDING)));

@@ -1,5 +1,5 @@
 #!/bin/bash
-# shared_etcd.sh - node3 has a member of etcd and the primary of another cluster. The other two nodes are configured with only
+# shared_etcd.sh [FLAG]... - node3 has a member of etcd and the primary of another cluster. The other two nodes know only
 # that member, and a wrapper starts their Patroni in a unit of another name.
 # shellcheck disable=SC2016 # the nodes' shells expand these
 set -euo pipefail
@@ -24,7 +24,7 @@ streams() {
         [ "$(on node1 patronictl -c /etc/patroni/config.yml list | grep -cE 'running|streaming')" = 2 ]
 }
 
-patroni_up --nodes 3
+patroni_up --nodes 3 "$@"
 copies=(node1 node2)
 on node3 sh -ec 'systemctl stop patroni && rm -r /var/lib/postgresql/*/testbed && sed -i "s/^scope: .*/scope: billing/" $0
     echo "bootstrap: {dcs: {ttl: 30}, initdb: [no-locale]}" >>$0 && systemctl start patroni
