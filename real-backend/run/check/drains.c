@@ -249,7 +249,10 @@ static void report(struct check *check, bool final)
                 append_limits(check, outlook->verdict.service, &limits);
             }
             check_find(check, outlook->node,
-                       why == CAU_WHY_QUORUM_WOULD_BE_LOST ? "corosync-quorumtool -s" : "",
+                       why == CAU_WHY_QUORUM_WOULD_BE_LOST &&
+                               check->snapshot->kind == KIND_PACEMAKER
+                           ? "corosync-quorumtool -s"
+                           : "",
                        "%s: %s%s%s", drain_consequence(outlook), outlook->verdict.message,
                        limits.size > 0 ? "; its placement is limited by " : "", limits.data);
             struct check_finding *finding = &check->findings[check->finding_count - 1];

@@ -34,7 +34,7 @@ pigsty() {
     put_config "$1" /pg/conf/testbed.yml 640 postgres
     on "$1" sh -ec 'chown -R postgres /pg && ln -s /pg/conf/testbed.yml $0
         sed -i "1i ---" /pg/conf/testbed.yml && printf "tags:\n  nofailover: false\n  clonefrom: true\n" >>$0' $config
-    # on "$1" sh -c 'echo ... >>$0' $config
+    on "$1" sh -c 'echo ... >>$0' $config
     put_unit "$1" /lib "/usr/bin/patroni $config" Restart=no WorkingDirectory=/var/lib/postgresql
 }
 

@@ -565,6 +565,13 @@ const struct marks *real_backend_marks(const struct real_backend *backend)
     return &none;
 }
 
+const struct guard_rules *real_backend_rules(const struct real_backend *backend)
+{
+    static const struct guard_rules none;
+    (void)backend;
+    return &none;
+}
+
 const struct snapshot *real_backend_snapshot(const struct real_backend *backend)
 {
     (void)backend;
