@@ -29,7 +29,7 @@ print_servers() {
 balancer_reaches() { # ADDRESS NODE
     [ "$(exec_outside psql -XqAt -h "$1" -c 'select inet_server_addr()' 2>/dev/null)" = "$(address_of "$2")" ]
 }
-balancer_has_dropped() { grep -q "Server $1 is DOWN" "$work/haproxy.log"; } # LISTENER/NODE
+balancer_has_dropped() { grep -qs "Server $1 is DOWN" "$work/haproxy.log"; } # LISTENER/NODE
 
 # The replicas' listener needs 9 s to drop a server, and knows nothing of its lag. Without retries, HAProxy hides no
 # refused connection from the clients.
