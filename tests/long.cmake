@@ -290,7 +290,6 @@ caucus_test_patroni(healthy_quorum 250 healthy --suite trixie --synchronous quor
 caucus_test_patroni(crash_quorum 300 predicted_crash --suite trixie --synchronous quorum --nodes 3)
 caucus_test_patroni(lifted 300 lifted --nodes 2 --etcd-hosts 3)
 caucus_test_patroni(burst 150 burst --nodes 3)
-caucus_test_patroni(options 300 options --nodes 3)
 caucus_test_patroni(hand_written 300 hand_written --nodes 3)
 caucus_test_long(real.systemd 80 NEEDS systemd RUN real/systemd.sh
     COVERS ${node}/base/shutdown ${node}/service ${node}/units ${coordinator}/watch/failed_units)

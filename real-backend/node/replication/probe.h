@@ -36,7 +36,7 @@
 #define PROBE_JOINS       "&" /* empty: a new member here joins the others before it serves */
 #define PROBE_FOLLOWS     ">" /* this copy has all writes of the primary with that term */
 #define PROBE_TIMELINE    "@" /* the term of this node's primary, if it is PostgreSQL */
-#define PROBE_WORK        "%" /* what a stop of this server would destroy, such as "a base backup" */
+#define PROBE_WORK        "%" /* what a stop of this server would destroy, such as "a backup" */
 #define PROBE_SLOT        "$" /* the name of a logical slot that this server has */
 #define PROBE_LOG_KEPT    "[" /* the position from which this primary has its log */
 #define PROBE_LOG_WANTED  "]" /* the position that this replica can get only from the primary */
