@@ -91,7 +91,7 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
 {
     const struct cau_node_facts *facts = &node->facts;
     bool judged_already = cau_services_have_failed(node) || node->attempt.check_skipped ||
-                          node->state == CAU_NODE_RESUMING;
+                          node->state == CAU_NODE_RESUMING || facts->ban_wait == CAU_BAN_WAIT_CLONE;
     if (core->plan.policy.recover_limit_ms == 0 || judged_already) {
         return CAU_WHY_NONE;
     }

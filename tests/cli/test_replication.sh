@@ -134,6 +134,20 @@ reports "a consumer that is behind" paf % 'a logical consumer that is behind .sl
 thaw
 lacks "that consumer has caught up" paf %
 end_sessions 5440 "pid = $sender"
+configure 5440 "wal_keep_size = 0"
+for _ in 1 2 3; do sql 5440 "insert into t values (''); select pg_switch_wal()" >/dev/null; done
+reports "an absent consumer that needs old WAL" paf '<' feed
+
+# As Patroni copies a slot: the file alone, although the standby has removed the WAL.
+configure 5441 "wal_keep_size = 0"
+sql 5440 "select pg_switch_wal()" >/dev/null && sql 5440 checkpoint
+until [ "$(sql 5441 'select pg_last_wal_replay_lsn()')" = "$(sql 5440 'select pg_current_wal_lsn()')" ]; do sleep 0.2; done
+as_owner "$bin/pg_ctl" -D "$work/standby" -m fast -w -t 600 stop >/dev/null
+cp -a "$work/primary/pg_replslot/feed" "$work/standby/pg_replslot/"
+start standby 5441
+[ "$(sql 5441 'select slot_name from pg_replication_slots')" = feed ] || fail "the slot was not copied"
+reports "that standby answers" demoted = '.*'
+! has demoted '$' feed || fail "a slot without its WAL counts: $report"
 until sql 5440 "select pg_drop_replication_slot('feed')" >/dev/null 2>&1; do sleep 0.2; done
 
 freeze "$postmaster"
@@ -145,7 +159,6 @@ thaw
 reports "a primary that hangs blocks no look" paf node2 ''
 
 as_owner "$bin/pg_ctl" -D "$work/standby" -m fast -w -t 600 stop >/dev/null
-configure 5440 "wal_keep_size = 0"
 for _ in 1 2 3; do sql 5440 "insert into t values (''); select pg_switch_wal()" >/dev/null && sql 5440 checkpoint; done
 start standby 5441
 reports "a standby that waits for WAL" demoted ']' '\d+'

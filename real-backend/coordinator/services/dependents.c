@@ -4,6 +4,33 @@
 #include "core/util/json.h"
 #include "real-backend/coordinator/replication.h"
 
+/* Patroni copies its permanent slots to each replica, but only while that has no ban. */
+static bool is_copied(const struct snapshot *snapshot, const char *slot)
+{
+    JSON_OWNED *slots = cJSON_Parse(wire_text(snapshot->patroni.slots));
+    return json_get(slots, slot) != NULL;
+}
+
+static bool may_lose_slots(const struct guard *guard, const struct service *service)
+{
+    return guard->rows[service - guard->snapshot->services.list].may_lose_writes;
+}
+
+/* A ban makes Patroni drop the member's copy of a slot, and with it the WAL that only the slot has
+ * kept. The next copy would be useless. */
+static void append_idle_slots(struct cau_text *text, const struct guard *guard,
+                              const struct service *service, const char *primary)
+{
+    const char *report = guard_report_of(guard, primary);
+    for (char *slot; (slot = replication_next(&report, service, PROBE_SLOT_IDLE)) != NULL;
+         free(slot)) {
+        if (is_copied(guard->snapshot, slot) && !may_lose_slots(guard, service)) {
+            cau_text_item(text, ", ", "a logical consumer that is absent and behind (slot %s)",
+                          slot);
+        }
+    }
+}
+
 static void append_work(struct cau_text *text, const struct guard *guard,
                         const struct service *service, const char *node, const char *drained)
 {
@@ -30,6 +57,9 @@ char *guard_find_work(const struct guard *guard, const char *node)
                 append_work(&text, guard, service, service->instances[k].node, node);
             }
         }
+        if (primary != NULL && service_instance_on(service, node) != NULL) {
+            append_idle_slots(&text, guard, service, primary->node);
+        }
         if (is_primary && snapshot->patroni.scheduled_at != NULL) {
             cau_text_item(&text, ", ",
                           "a switchover that is scheduled for %s (`patronictl flush` deletes it)",
@@ -48,13 +78,6 @@ static bool has_slot(const char *report, const struct service *service, const ch
     return found;
 }
 
-/* Patroni copies its permanent slots to each replica, but only while that has no ban. */
-static bool is_copied(const struct snapshot *snapshot, const char *slot)
-{
-    JSON_OWNED *slots = cJSON_Parse(wire_text(snapshot->patroni.slots));
-    return json_get(slots, slot) != NULL;
-}
-
 enum { COPIED = 1, NOT_COPIED = 2 };
 
 /* Returns a slot of the primary that the replica lacks, and that is of one of these kinds. */
@@ -70,11 +93,6 @@ static char *find_slot(const struct guard *guard, const struct service *service,
         }
     }
     return NULL;
-}
-
-static bool may_lose_slots(const struct guard *guard, const struct service *service)
-{
-    return guard->rows[service - guard->snapshot->services.list].may_lose_writes;
 }
 
 char *guard_find_missing_slot(const struct guard *guard, const struct service *service,

@@ -279,8 +279,8 @@ static void append_lag(const struct trial *trial, const struct service *service,
     CAU_OWNED char *slot =
         moves && !promotes ? guard_find_missing_slot(trial->guard, service, next->node) : NULL;
     if (slot != NULL) {
-        cau_text_printf(text, "the replica of %s on %s lacks the logical slot %s",
-                        service->name, next->node, slot);
+        cau_text_printf(text, "the replica of %s on %s lacks the logical slot %s", service->name,
+                        next->node, slot);
         return;
     }
     for (uint32_t i = 0; detail == NULL && i < then->instance_count; i++) {

@@ -17,8 +17,13 @@ static void check_upgrade(const struct probe *probe)
     CAU_OWNED char *output = node_tool_output((struct node_tool){
         .argv = (const char *[]){"apt-cache", "policy", "patroni", NULL}, .limit_ms = PROBE_MS});
     const char *candidate = strstr(wire_text(output), "Candidate: ");
-    if (candidate != NULL && strstr(output, "Installed: 3.0.") != NULL &&
-        strtol(candidate + strlen("Candidate: "), NULL, 10) >= 4) {
+    if (candidate == NULL || strstr(output, "Installed: 3.0.") == NULL ||
+        strtol(candidate + strlen("Candidate: "), NULL, 10) < 4) {
+        return;
+    }
+    CAU_OWNED char *held = node_tool_output((struct node_tool){
+        .argv = (const char *[]){"apt-mark", "showhold", "patroni", NULL}, .limit_ms = PROBE_MS});
+    if (*wire_text(held) == '\0') {
         probe_say(probe, "apt-mark hold patroni",
                   "an update would take Patroni from 3.0 to version 4 or later, and a failover "
                   "between those is not reliable; bring each member to 3.1 or later first");

@@ -16,7 +16,7 @@
 #define BLOCK_END "# End of the block of Caucus.\n"
 #define OWN_FILE  "zzz-caucus.yml" /* Patroni reads a directory in alphabetical order */
 
-#define WAS_BARRED  "# Its own tags bar this copy from promotion or from streaming.\n"
+#define WAS_BARRED  "# Its own tags bar this copy from promotion.\n"
 #define WAS_RUNNING "# Patroni was running before that.\n"
 
 #define UNFIT_FILE                                                                                 \
@@ -146,7 +146,7 @@ static char *format_block(const char *config, const char *id)
     struct cau_json json = node_json(config);
     CAU_OWNED char *tags = node_json_text(json, "tags");
     int size = *tags == '{' ? (int)strlen(tags) - 2 : 0;
-    bool is_barred = patroni_has_nofailover(json) || node_json_is_true(json, "tags.nostream");
+    bool is_barred = patroni_has_nofailover(json);
     CAU_TEXT(block);
     cau_text_printf(&block, BLOCK_BEGIN "%stags: {%.*s%s", is_barred ? WAS_BARRED : "", size,
                     size > 0 ? tags + 1 : "", size > 0 ? ", " : "");

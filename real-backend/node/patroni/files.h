@@ -18,7 +18,7 @@ bool patroni_has_block(void);
 /* Returns whether the configuration has a ban, even one that a person has waived. */
 bool patroni_has_ban(void);
 
-/* Returns whether it has a ban, and its owner's tags had barred it from promotion or streaming. */
+/* Returns whether it has a ban, and its owner's tags had barred it from promotion. */
 bool patroni_is_barred(void);
 
 /* Adds the block with a ban, unless there is one. With the id "", the block has only noloadbalance.

@@ -2,6 +2,7 @@
 #include "real-backend/node/patroni/keep_wal.h"
 
 #include "core/util/clock.h"
+#include "real-backend/node/base/note.h"
 #include "real-backend/node/patroni/keys.h"
 #include "real-backend/node/replication/patroni.h"
 
@@ -15,11 +16,12 @@
 
 #define SENDER "from pg_stat_replication where application_name = convert_from(:member, 'UTF8')"
 
-/* Begins at the member's own position. PostgreSQL can do that from version 12. */
+/* Begins at the member's own position. PostgreSQL can do that from version 12. A copy of a slot
+ * with an xmin would hold up VACUUM. */
 static const char copy_slot[] =
     "select from pg_replication_slots, pg_copy_physical_replication_slot(slot_name, :'slot', true) "
-    "where slot_type = 'physical' and active_pid = (select min(pid) " SENDER
-    " and state <> 'backup');\n";
+    "where slot_type = 'physical' and xmin is null and catalog_xmin is null "
+    "and active_pid = (select min(pid) " SENDER " and state <> 'backup');\n";
 
 /* Begins at the last checkpoint otherwise. Nothing is kept for a member that does not stream. Then
  * psql prints "t" each second unless the member still needs the slot. */
@@ -35,6 +37,7 @@ struct keeper {
     const char *node, *wal;
     uint64_t space_min; /* in bytes */
     cau_msec begins_by, read_at;
+    bool is_full;
 };
 
 /* Returns the free bytes of the file system, or 0 if they are not known. */
@@ -64,8 +67,8 @@ static bool is_turn_over(struct keeper *keeper)
 static void on_line(void *context, const char *line, size_t size)
 {
     struct keeper *keeper = context;
-    if (measure_space(keeper->wal) <= keeper->space_min ||
-        (size == 1 && *line == 't' && is_turn_over(keeper))) {
+    keeper->is_full |= measure_space(keeper->wal) <= keeper->space_min;
+    if (keeper->is_full || (size == 1 && *line == 't' && is_turn_over(keeper))) {
         raise(SIGTERM); /* this cancels the job, and ends psql */
     }
 }
@@ -88,6 +91,13 @@ void patroni_keep_wal(struct node_job *job)
                                 .begins_by = clock_monotonic_ms() + BEGIN_MS};
         NODE_TOOL tool = {.input = script, .limit_ms = LIMIT_MS, .line = on_line, .ctx = &keeper};
         postgres_run(&server, &tool);
+        const char *error = strstr(wire_text(tool.errors), "ERROR:");
+        if (keeper.is_full || (error != NULL && strstr(error, "already exists") == NULL)) {
+            const char *why = keeper.is_full ? "half of the free disk space is used up" : error;
+            CAU_OWNED char *note =
+                xasprintf("keeps no WAL for %s: %.*s", member, (int)strcspn(why, "\n"), why);
+            node_note(note);
+        }
     }
     node_say_ok(job);
 }

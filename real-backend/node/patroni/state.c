@@ -150,8 +150,7 @@ bool patroni_member_is_stopped(const struct patroni_member *member)
 
 bool patroni_is_replica_only(const struct patroni_member *member)
 {
-    return member != NULL && !member->is_primary &&
-           (member->nostream || (member->nofailover && *member->ban == '\0'));
+    return member != NULL && !member->is_primary && member->nofailover && *member->ban == '\0';
 }
 
 bool patroni_may_succeed(const struct patroni_state *state, const struct patroni_member *member)

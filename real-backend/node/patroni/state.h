@@ -82,7 +82,7 @@ struct store_node *patroni_find_node(const struct node_store *store, const char 
 bool patroni_member_is_running(const struct patroni_member *member);
 bool patroni_member_is_stopped(const struct patroni_member *member);
 
-/* Have its owner's tags barred this replica from promotion or from streaming? A ban hides that. */
+/* Have its owner's tags barred this replica from promotion? A ban hides that. */
 bool patroni_is_replica_only(const struct patroni_member *member);
 
 /* Would Patroni hand the primary over to this member? Its lag is not considered. */

@@ -8,6 +8,7 @@
 #include "real-backend/node/patroni/keys.h"
 #include "real-backend/node/patroni/unit.h"
 #include "real-backend/node/replication/patroni.h"
+#include "real-backend/node/replication/postgres_work.h"
 
 #include <poll.h>
 
@@ -52,7 +53,11 @@ static char *try_switchover(const struct patroni_state *state, const char *candi
     if (*lag != '\0') {
         return xasprintf("the replica %s %s", candidate, lag);
     }
-    return request_switchover(state, candidate);
+    POSTGRES_SERVER(server);
+    CAU_OWNED char *work =
+        patroni_describe_server(&server) ? postgres_find_work(&server, CAU_NEVER) : NULL;
+    return work != NULL ? xasprintf("its database has %s", work)
+                        : request_switchover(state, candidate);
 }
 
 /* A successor may have the leader key and yet fail to be promoted. */

@@ -4,6 +4,7 @@
 #include "core/util/clock.h"
 #include "real-backend/node/patroni/clients.h"
 #include "real-backend/node/patroni/files.h"
+#include "real-backend/node/patroni/find.h"
 #include "real-backend/node/patroni/keys.h"
 #include "real-backend/node/patroni/store.h"
 #include "real-backend/node/patroni/switchover.h"
@@ -149,6 +150,8 @@ static bool start_patroni(void)
         }
         if (patroni_keys_read(&keys) &&
             !patroni_member_is_stopped(patroni_find_member(&keys.state, keys.state.self))) {
+            /* The process shows the rest again, so no passwords need stay on the disk. */
+            patroni_save_unit(&(struct patroni_unit){.name = patroni_unit()->name});
             break;
         }
     }

@@ -4,6 +4,7 @@
 #include "core/util/clock.h"
 #include "real-backend/node/replication/client.h"
 
+#define YEAR_MS  ((cau_msec)365 * 24 * 3600 * 1000)
 #define POSITION "position" /* the primary's, and then the oldest that a consumer has confirmed */
 
 /* Each row is a subject and its value. pgBackRest and pg_dump are known by their names, and other
@@ -17,20 +18,29 @@ static const char query[] =
     "or query ~* '^\\s*select.*pg_(backup_start|start_backup)\\s*\\(');\n"
     "select '" PROBE_WORK "', 'an old transaction (process ' || pid || ')' from pg_stat_activity "
     "where backend_type = 'client backend' and application_name <> 'caucus' "
-    "and (:any_role or not pg_is_in_recovery()) and xact_start < now() - :age * interval '1 ms' "
+    "and xact_start < now() - interval '1 ms' "
+    "* case when pg_is_in_recovery() then :standby_age else :primary_age end "
     "order by xact_start limit 1;\n"
     "select '" POSITION "', (pg_current_wal_flush_lsn() - '0/0') || ' ' || "
     "(coalesce(flush_lsn, write_lsn, '0/0') - '0/0') || ' ' || slot_name "
     "from pg_stat_replication join pg_replication_slots on pid = active_pid "
     "where slot_type = 'logical' and not pg_is_in_recovery() "
     "order by coalesce(flush_lsn, write_lsn, '0/0') limit 1;\n"
+    /* The first position of the oldest segment. Patroni may copy a slot without its WAL. */
+    "select (overlay(min(substr(name, 9)) placing '/0' from 9 for 8)::pg_lsn - '0/0') "
+    "+ ('x' || substr(min(substr(name, 9)), 9))::bit(32)::int "
+    "* pg_size_bytes(current_setting('wal_segment_size')) as kept "
+    "from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$' \\gset\n"
+    "select '" PROBE_LOG_KEPT "', :kept where not pg_is_in_recovery();\n"
     "select '" PROBE_SLOT "', slot_name from pg_replication_slots s where slot_type = 'logical' "
-    "and not temporary and restart_lsn is not null "
+    "and not temporary and restart_lsn - '0/0' >= :kept "
     "and to_json(s) ->> 'conflicting' is distinct from 'true' order by 2;\n"
-    "select '" PROBE_LOG_KEPT "', (overlay(min(substr(name, 9)) placing '/0' from 9 for 8)::pg_lsn "
-    "- '0/0') + ('x' || substr(min(substr(name, 9)), 9))::bit(32)::int * "
-    "pg_size_bytes(current_setting('wal_segment_size')) "
-    "from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$' having not pg_is_in_recovery();\n"
+    /* Without a slot, a server keeps what wal_keep_size or wal_keep_segments says. */
+    "select '" PROBE_SLOT_IDLE "', slot_name from pg_replication_slots where slot_type = 'logical' "
+    "and not active and case when not pg_is_in_recovery() "
+    "then pg_current_wal_lsn() - restart_lsn > greatest(16 * 2 ^ 20, "
+    "pg_size_bytes(current_setting('wal_keep_size', true)), "
+    "current_setting('wal_keep_segments', true)::int * 16 * 2 ^ 20) end order by 2;\n"
     /* A standby has a receive position only once it has used up the WAL of its own. */
     "select '" PROBE_LOG_WANTED "', greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) "
     "- '0/0' where pg_is_in_recovery() and pg_last_wal_receive_lsn() is not null "
@@ -86,9 +96,9 @@ static void report_work(const struct postgres_server *server, cau_msec age, stru
     if (strtol(wire_text(version), NULL, 10) < 10) {
         return;
     }
-    CAU_OWNED char *script =
-        xasprintf("\\set any_role %s\n\\set age %lld\n%s", age != CAU_NEVER ? "true" : "false",
-                  (long long)(age != CAU_NEVER ? age : POSTGRES_OLD_TRANSACTION_MS), query);
+    CAU_OWNED char *script = xasprintf(
+        "\\set standby_age %lld\n\\set primary_age %lld\n%s", (long long)cau_msec_min(age, YEAR_MS),
+        (long long)cau_msec_min(age, POSTGRES_OLD_TRANSACTION_MS), query);
     CAU_OWNED char *output = postgres_query(server, script, &why);
     if (output == NULL) {
         CAU_OWNED char *work = xasprintf("work that is not known (%s)", probe_skip_prefix(why));

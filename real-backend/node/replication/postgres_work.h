@@ -11,12 +11,13 @@
 /* A consumer must confirm a position within this time. Some confirm only once a minute. */
 #define POSTGRES_CONSUMER_MS 75000
 
-/* Appends the lines PROBE_WORK, PROBE_SLOT, PROBE_LOG_KEPT and PROBE_LOG_WANTED. A logical consumer
- * counts as behind until this process has seen it confirm the primary's position in time. */
+/* Appends the lines PROBE_WORK, PROBE_SLOT, PROBE_SLOT_IDLE, PROBE_LOG_KEPT and PROBE_LOG_WANTED. A
+ * logical consumer counts as behind until this process has seen it confirm the primary's position
+ * in time. */
 void postgres_report_work(const struct postgres_server *server, struct cau_text *report);
 
-/* Returns the first PROBE_WORK, malloc'd, or NULL. Unless `age` is CAU_NEVER, each transaction of
- * that age counts, also on a standby. */
+/* Returns the first PROBE_WORK, malloc'd, or NULL. Each transaction of that age counts too, also
+ * on a standby. */
 char *postgres_find_work(const struct postgres_server *server, cau_msec age);
 
 #endif

@@ -38,8 +38,10 @@
 #define PROBE_TIMELINE    "@" /* the term of this node's primary, if it is PostgreSQL */
 #define PROBE_WORK        "%" /* what a stop of this server would destroy, such as "a backup" */
 #define PROBE_SLOT        "$" /* the name of a logical slot that this server has */
-#define PROBE_LOG_KEPT    "[" /* the position from which this primary has its log */
-#define PROBE_LOG_WANTED  "]" /* the position that this replica can get only from the primary */
+#define PROBE_SLOT_IDLE                                                                            \
+    "<" /* one of a primary whose absent consumer needs more than the usual WAL */
+#define PROBE_LOG_KEPT   "[" /* the position from which this primary has its log */
+#define PROBE_LOG_WANTED "]" /* the position that this replica can get only from the primary */
 
 /* How a PROBLEM begins if nothing is known: temporarily, or until somebody changes the setup. */
 #define PROBE_UNKNOWN "cannot be checked: "

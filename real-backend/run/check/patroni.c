@@ -51,6 +51,12 @@ void check_patroni_supported(struct check *check)
                        "%s runs version %u of Patroni, but Caucus needs %d or later", member->name,
                        member->version, PATRONI_VERSION_MIN);
         }
+        if (member->nostream && !member->nofailover) {
+            check_find(
+                check, NULL, "patronictl list",
+                "%s has the tag nostream, so Caucus cannot measure it; give it nofailover too",
+                member->name);
+        }
         if (member->replicates_elsewhere) {
             check_find(
                 check, NULL, "patronictl list",

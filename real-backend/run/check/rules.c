@@ -522,7 +522,8 @@ const struct check_rule check_rules[] = {
      * that can be promoted, and measured replicas are in sync. */
     {"degraded", CHECK_WARNING | CHECK_QUICK | CHECK_IN_PART, NULL, check_services_degraded,
      "crm_mon --one-shot --inactive --show-node-attributes"},
-    /* No PostgreSQL has [work in progress](NODES.md#work-in-progress-in-postgresql), such as a backup. */
+    /* No PostgreSQL has [work in progress](NODES.md#work-in-progress-in-postgresql), such as a
+       backup. */
     {"work-in-progress", CHECK_NOTE, NULL, check_work, NULL},
     /* No node has an unmanaged or blocked resource. A run would refuse to drain such a node. */
     {"unmanaged", CHECK_WITH_CIB | CHECK_ERROR | CHECK_SEVERAL | CHECK_BY_STATUS, NULL,

@@ -28,8 +28,8 @@
     "{\"name\":\"pg2\",\"note\":\"\",\"state\":\"\",\"by\":\"" by "\",\"ban\":\"" BAN "\"" rest "}"
 
 #define LINE(subject, value) "postgresql\t" subject "\t" value "\n"
-#define ANY_REPLICA LINE("*", "is not connected to the primary")
-#define IN_SYNC ANY_REPLICA LINE("pg2", "") LINE("pg3", "")
+#define ANY_REPLICA          LINE("*", "is not connected to the primary")
+#define IN_SYNC              ANY_REPLICA LINE("pg2", "") LINE("pg3", "")
 
 /* The values of the keys; NULL leaves a key out. By default, each pgN has a healthy etcd member. */
 struct cluster {
@@ -257,6 +257,8 @@ static void test_logical_slots(void)
     CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
     expect_drain("pg1", CAU_WHY_REPLICA_BEHIND, "pg2");
     CU_ASSERT(guard_is_behind(&guard, snapshot.services.list, "pg2", NULL));
+    report = IN_SYNC LINE("$", "feed") LINE("<", "feed");
+    expect_work("pg2", "a logical consumer that is absent");
     replica_reports[1] = LINE("=", "") LINE("$", "feed");
     cluster.config = NULL;
     CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);

@@ -194,13 +194,21 @@ static void test_hung_stop_blocks_nothing(void)
 /* A run drains its first node at 5.24 s. */
 static void test_switchover(void)
 {
-    begin((struct setup){.policy = "'nodes':['db1'],'failback_mode':'Immediate'"});
+    begin((struct setup){.policy = "'nodes':['db1']"});
     CU_ASSERT_EQUAL(replica_at(5.25, 1)->ban, CAU_BAN_NONE); /* it has no successor yet */
     CU_ASSERT_EQUAL(primary_at(7.2), NOBODY);
     CU_ASSERT_EQUAL(primary_at(7.3), 2);
     CU_ASSERT_EQUAL(replica_at(10, 1)->ban, CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(nodes(world_at(7.3))[0].away, 0);
     CU_ASSERT_EQUAL(primary_at(3600), 2);
+}
+
+static void test_failback(void)
+{
+    begin((struct setup){.policy = "'nodes':['db1'],'failback_mode':'Immediate'"});
+    CU_ASSERT_EQUAL(primary_at(7.3), 2);
+    CU_ASSERT_EQUAL(nodes(world_at(7.3))[0].away, 1);
+    CU_ASSERT_EQUAL(primary_at(3600), 1);
 }
 
 /* The guard would refuse this drain, so the test begins it. db3 is in sync at 50 s. */
@@ -259,6 +267,7 @@ static const struct unit_test tests[] = {
     {"failsafe_mode needs all members", test_failsafe},
     {"a hung stop blocks nothing", test_hung_stop_blocks_nothing},
     {"a drain tags the node and switches over, with no failback", test_switchover},
+    {"the failback Immediate returns the primary", test_failback},
     {"a switchover needs a replica that is in sync", test_switchover_needs_replica_in_sync},
     {"a drain waits for a switchover", test_drain_waits_for_switchover},
     {"a removed tag is noticed after loop_wait", test_removed_tag_is_noticed_later},
