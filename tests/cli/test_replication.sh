@@ -117,7 +117,7 @@ as_owner "$bin/pg_basebackup" -D - -Ft -X none -c fast -r 32k -d "host=$work por
 reports "a base backup" paf % 'a base backup .process \d+.'
 end_sessions 5440 "application_name = 'pg_basebackup'"
 as_owner env PGAPPNAME='pgBackRest [backup]' "$bin/psql" -h "$work" -p 5441 -d postgres -c 'select pg_sleep(600)' >/dev/null 2>&1 &
-reports "a backup of a standby" demoted % 'a backup .process \d+.'
+reports "a backup of a standby" demoted % 'a backup by pgBackRest .process \d+.'
 end_sessions 5441 "application_name ~ 'pgBackRest'"
 
 sql 5440 "select pg_create_logical_replication_slot('feed', 'test_decoding')" >/dev/null

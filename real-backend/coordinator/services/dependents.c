@@ -128,13 +128,16 @@ char *guard_describe_lost_slot(const struct guard *guard, const struct service *
             }
         }
     }
-    return slot != NULL
-               ? xasprintf(
-                     "the replica on %s lacks the logical slot %s, whose consumer would miss "
+    if (slot == NULL) {
+        return NULL;
+    }
+    CAU_OWNED char *remedy =
+        guard->snapshot->kind == KIND_PATRONI
+            ? xasprintf("Patroni copies it after `patronictl edit-config -s slots.%s.type=logical "
+                        "-s slots.%s.database=DATABASE -s slots.%s.plugin=PLUGIN`",
+                        slot, slot, slot)
+            : xstrdup("from version 17, PostgreSQL can copy it: see sync_replication_slots");
+    return xasprintf("the replica on %s lacks the logical slot %s, whose consumer would miss "
                      "changes (%s)",
-                     lacking, slot,
-                     guard->snapshot->kind == KIND_PATRONI
-                         ? "Patroni copies a slot that `patronictl edit-config` lists under slots"
-                         : "from version 17, PostgreSQL can copy it: see sync_replication_slots")
-               : NULL;
+                     lacking, slot, remedy);
 }

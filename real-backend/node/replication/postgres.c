@@ -40,13 +40,18 @@ static const char query_9[] =
     QUERY("pg_current_xlog_location", "pg_xlog_location_diff", "flush_location", "replay_location");
 
 /* A standby's row in the same form. */
-#define OWN_ROW(diff, receive, replay)                                                             \
-    "select 'own', 'streaming', " diff "(" receive "(), '0/0'), " diff "(" replay "(), '0/0');\n"
+#define OWN_ROW(diff, received, replayed)                                                          \
+    "select 'own', 'streaming', " diff "(" received ", '0/0'), " diff "(" replayed ", '0/0');\n"
 
-static const char own_row_10[] =
-    OWN_ROW("pg_wal_lsn_diff", "pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn");
-static const char own_row_9[] = OWN_ROW("pg_xlog_location_diff", "pg_last_xlog_receive_location",
-                                        "pg_last_xlog_replay_location");
+/* After a restart, the receive position stays at the start of its segment until the primary writes
+ * something new. What was replayed counts then, if the primary has accepted this standby. */
+#define RECEIVED                                                                                   \
+    "greatest(pg_last_wal_receive_lsn(), (select pg_last_wal_replay_lsn() "                        \
+    "from pg_stat_wal_receiver where status = 'streaming' and latest_end_lsn is not null))"
+
+static const char own_row_10[] = OWN_ROW("pg_wal_lsn_diff", RECEIVED, "pg_last_wal_replay_lsn()");
+static const char own_row_9[] = OWN_ROW("pg_xlog_location_diff", "pg_last_xlog_receive_location()",
+                                        "pg_last_xlog_replay_location()");
 
 /* Asks a standby's primary for its position, by the standby's own login. That may have a password,
  * so it stays within psql. */

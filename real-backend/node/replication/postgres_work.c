@@ -13,8 +13,10 @@
 static const char query[] =
     "select '" PROBE_WORK "', 'a base backup (process ' || pid || ')' "
     "from pg_stat_replication where state = 'backup';\n"
-    "select '" PROBE_WORK "', 'a backup (process ' || pid || ')' from pg_stat_activity "
-    "where application_name <> 'caucus' and (application_name ~* '^(pg_dump|pgbackrest .backup)' "
+    "select '" PROBE_WORK "', 'a backup' || coalesce(' by ' || tool, '') "
+    "|| ' (process ' || pid || ')' from pg_stat_activity, "
+    "substring(application_name from '(?i)^(pg_dump|pgbackrest(?= .backup))') tool "
+    "where application_name <> 'caucus' and (tool is not null "
     "or query ~* '^\\s*select.*pg_(backup_start|start_backup)\\s*\\(');\n"
     "select '" PROBE_WORK "', 'an old transaction (process ' || pid || ')' from pg_stat_activity "
     "where backend_type = 'client backend' and application_name <> 'caucus' "
@@ -100,7 +102,8 @@ static void report_work(const struct postgres_server *server, cau_msec age, stru
         "\\set standby_age %lld\n\\set primary_age %lld\n%s", (long long)cau_msec_min(age, YEAR_MS),
         (long long)cau_msec_min(age, POSTGRES_OLD_TRANSACTION_MS), query);
     CAU_OWNED char *output = postgres_query(server, script, &why);
-    if (output == NULL) {
+    CAU_OWNED char *status = node_read("%s/postmaster.pid", server->data);
+    if (output == NULL && status != NULL && strstr(status, "\nstopping") == NULL) {
         CAU_OWNED char *work = xasprintf("work that is not known (%s)", probe_skip_prefix(why));
         db_append_line(report, server->service, PROBE_WORK, work);
     }

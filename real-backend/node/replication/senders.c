@@ -147,15 +147,23 @@ static void end_senders(const char *data, const char *pids)
 
 /* ---- the request ---- */
 
-static void watch_server(const struct postgres_server *server, cau_msec limit)
+/* Watches until the server has stopped for good, or is a standby that has no stop ahead. Only
+ * Pacemaker's stop of a standby can meet stranded senders. */
+static void watch_server(const struct postgres_server *server, const struct node_job *job)
 {
     static const char list_consumers[] =
         "select active_pid from pg_replication_slots where slot_type = 'logical' and active";
     CAU_OWNED char *consumers = NULL;
     cau_msec now = clock_monotonic_ms(), seen_at = now, served_at = now, list_at = now;
+    cau_msec limit = now + (cau_msec)job->request->limit_s * 1000;
+    bool was_standby = false;
     for (; now < cau_msec_min(limit, seen_at + STOPPED_MS); now = clock_monotonic_ms()) {
         CAU_OWNED char *status = node_read("%s/postmaster.pid", server->data), *why = NULL;
         bool is_stopping = strstr(wire_text(status), "\nstopping") != NULL;
+        was_standby |= status != NULL && !is_stopping && postgres_is_standby(server->data);
+        if (was_standby && (status == NULL || job->kind != KIND_PACEMAKER)) {
+            return;
+        }
         if (status != NULL) {
             seen_at = now;
             pg_end_stranded_senders(server->data);
@@ -174,10 +182,10 @@ static void watch_server(const struct postgres_server *server, cau_msec limit)
     }
 }
 
-static void start_watch(const struct postgres_server *server, void *limit)
+static void start_watch(const struct postgres_server *server, void *job)
 {
     if (fork() == 0) {
-        watch_server(server, *(cau_msec *)limit);
+        watch_server(server, job);
         _exit(0);
     }
 }
@@ -185,8 +193,7 @@ static void start_watch(const struct postgres_server *server, void *limit)
 /* Goes on until the servers have stopped, also if the coordinator dies. */
 void node_demoting(struct node_job *job)
 {
-    cau_msec limit = clock_monotonic_ms() + (cau_msec)job->request->limit_s * 1000;
-    postgres_visit_servers(job->kind, start_watch, &limit);
+    postgres_visit_servers(job->kind, start_watch, job);
     while (wait(NULL) > 0) {
     }
     node_say_ok(job);

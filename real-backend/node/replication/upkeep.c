@@ -154,9 +154,9 @@ void upkeep_answer_restart(struct node_job *job, const struct wire_update *updat
 
 static char *build_psql_command(const struct postgres_server *server, const char *statements)
 {
-    const char *const options[][2] = {{"sudo -u ", server->user}, {" ", server->psql},
-                                      {" -h ", server->host},     {" -p ", server->port},
-                                      {" -U ", server->login},    {" -d ", server->database},
+    const char *const options[][2] = {{"runuser -u ", server->user}, {" -- ", server->psql},
+                                      {" -h ", server->host},        {" -p ", server->port},
+                                      {" -U ", server->login},       {" -d ", server->database},
                                       {" -c ", statements}};
     CAU_TEXT(command);
     for (size_t i = 0; i < ARRAY_SIZE(options); i++) {

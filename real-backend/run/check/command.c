@@ -49,7 +49,7 @@ static void print_text(const struct check *check)
         } else if (finding->service != NULL) {
             fprintf(remedies, "    on each node that runs %s: %s\n", finding->service,
                     finding->remedy);
-        } else {
+        } else if (*finding->remedy != '\0') {
             fprintf(remedies, "    on %s: %s\n", *nodes != '\0' ? nodes : "any node",
                     finding->remedy);
         }

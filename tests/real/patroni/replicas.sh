@@ -21,7 +21,7 @@ write_wal() {
 summarize() { "$caucus" report "$work/$1/run" --format text | tee /dev/stderr | tr -s ' \n' ' ' >"$work/$1/summary"; }
 
 sql 'create table notes (n int)'
-ctl edit-config --force -p wal_keep_size=16MB -s member_slots_ttl=0 >/dev/null
+ctl edit-config --force -p wal_keep_size=16MB -p autovacuum=off -s member_slots_ttl=0 >/dev/null
 on node2 sh -c "printf 'tags:\n  clonefrom: true\n... # the end\n' >>$config"
 on node3 sh -ec "sed -i 's/^postgresql:/&\n  recovery_conf:\n    recovery_min_apply_delay: 1h/' $config
     printf 'tags:\n  nofailover: true\n' >>$config; systemctl reload patroni"
@@ -34,6 +34,12 @@ check_answer 0 '.Findings == []' check testbed --skip auto-updates
 on node2 sh -c "cp -p $config /var/lib/config.yml && sed -i 's/^[a-z ]/  &/' $config"
 check_answer 1 'any(.Findings[]; tostring | test("node2.*unindented"))' check testbed --skip auto-updates
 on node2 sh -c "cat /var/lib/config.yml >$config"
+
+say "a replica is found in sync although the primary writes nothing"
+sql 'insert into notes select generate_series(1, 50000)' && sql checkpoint
+sleep 16 # for the last record of the background writer
+run_start idle --nodes node2 --recover-limit 60s --cau-plugin-name exec --cau-plugin-arguments 'Command=["/bin/true"]'
+check_exit idle 0
 
 say "the primary keeps the WAL, also without a coordinator"
 begin_slow_turn kept

@@ -50,9 +50,9 @@ grep -q '^max_connections=50 .*patronictl restart' "$work/a/notes" || fail "the 
 say "the summary's commands update the extensions"
 "$caucus" report "$work/a/run" --format text >"$work/summary"
 # shellcheck disable=SC2016 # backquotes
-sed -n 's/.*`sudo -u postgres \([^`]*\)`.*/\1/p' "$work/summary" >"$work/commands"
+sed -n 's/.*`\(runuser [^`]*\)`.*/\1/p' "$work/summary" >"$work/commands"
 [ "$(wc -l <"$work/commands")" = 4 ] || fail "four databases are expected: $(cat "$work/summary")"
-on node2 runuser -u postgres -- sh -ec "cd /; $(cat "$work/commands")"
+on node2 sh -ec "cd /; $(cat "$work/commands")"
 
 say "the next run restarts nothing for the lowered limit"
 run_without_packages b
