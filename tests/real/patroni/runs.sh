@@ -96,7 +96,7 @@ replica_out() {
     until_true 120 "node2 does not boot" patroni_is node2 inactive
     on node2 systemctl restart patroni # as a package's script would
     patroni_is node2 inactive || fail "Patroni has started on a drained node"
-    on node2 sh -c 'rm /etc/systemd/system/patroni.service.d/caucus-drain.conf && systemctl daemon-reload && systemctl start patroni'
+    on node2 sh -c 'rm -r /etc/systemd/system/patroni.service.d && systemctl daemon-reload && systemctl start patroni'
     expect_no_promotion
     check_answer 0 'any(.Items[]; .Id == "AcceptLoss")' status testbed
     "$caucus" testbed heal node1
