@@ -72,11 +72,19 @@ run_start delayed --nodes node3
 check_exit delayed 0
 expect_versions 1.0 1.0 2.0
 
-say "a replica that Patroni would not promote stops the run"
+say "a replica that Patroni would not promote stops the run, and a member whose disk fills up keeps no WAL for it"
+on node3 sh -ec 'systemctl stop patroni; cd /var/lib/postgresql/*/testbed; mv pg_wal wal; mkdir pg_wal
+    mount -t tmpfs -o size=600m,mode=700,uid=postgres tmpfs pg_wal; cp -a wal/* pg_wal; systemctl start patroni'
+until_true 120 "node3 does not start" is_replica node3
 on node2 sh -ec "install -o postgres /dev/null /run/watchdog
     sed -i '1i watchdog: {mode: required, driver: testing, device: /run/watchdog}' $config"
 run_start unfit --nodes node2,node1 --recover-limit 45s
+count_kept='select count(*) from pg_replication_slots where temporary'
+until_true 120 "node3 keeps no WAL" is 1 sql_on node3 "$count_kept"
+on node3 sh -ec 'cd /var/lib/postgresql/*/testbed/pg_wal; fallocate -l $(($(df --output=avail . | tail -n 1) * 6 / 10))K filler'
+until_true 20 "node3 still keeps the WAL" is 0 sql_on node3 "$count_kept"
 run_wait "$pid"
+expect_text 'keeps no WAL for node2: half of the free disk space' "$work/unfit/talk"
 summarize unfit
 expect_text 'watchdog has failed' "$work/unfit/summary"
 expect_versions 1.0 2.0 2.0
