@@ -165,8 +165,7 @@ static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau
         return false;
     }
     enum cau_reason why = obstacle == CAU_WHY_NOT_QUORATE ? CAU_WHY_QUORUM_LOST : obstacle;
-    /* Such a copy has started, and what keeps it behind is known not to be the update [SPEC 9.24].
-     */
+    /* Such a copy has started, and the update is not what keeps it behind [SPEC 9.24]. */
     bool is_explained = node->facts.ban_wait == CAU_BAN_WAIT_CLONE;
     node->attempt.check_skipped |= !is_explained;
     cau_service_stop_run(core, why, service);

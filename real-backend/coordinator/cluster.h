@@ -30,10 +30,9 @@ struct real_cluster {
     char *expected_name;            /* cluster name the file gives, or NULL */
     char **contacts;                /* destinations to ask first, at least one; "" = this machine */
     struct real_address *addresses; /* nodes that the file names; others: the node's name */
-    char **ssh;   /* words before the destination: "ssh", "-F", "/path", ... NULL-ended */
-    char *helper; /* caucus-node on this machine: what is run here and copied there */
-    char *
-        patroni_cluster; /* wire_node.patroni_cluster of the first contact that answered; or NULL */
+    char **ssh;            /* words before the destination: "ssh", "-F", "/path", ... NULL-ended */
+    char *helper;          /* caucus-node on this machine: what is run here and copied there */
+    char *patroni_cluster; /* as in wire_node, of the first contact that answered; or NULL */
     size_t contact_count, address_count;
     cau_msec large_look_ms; /* of the look before a run */
     enum cluster_kind kind;

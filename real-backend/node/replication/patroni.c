@@ -106,7 +106,7 @@ void patroni_report_replication(struct cau_text *report)
         ask_at = 0;
         return;
     }
-    if (clock_monotonic_ms() >= ask_at) {
+    if (problem == NULL || clock_monotonic_ms() >= ask_at) {
         cau_replace(&problem, ask_patroni());
         ask_at = clock_monotonic_ms() + ASK_MS;
     }

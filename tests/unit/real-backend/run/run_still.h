@@ -95,6 +95,7 @@ int real_cluster_init(struct real_cluster *ret, const char *spelled, const char 
 void real_cluster_done(struct real_cluster *cluster)
 {
     free(cluster->spelled);
+    free(cluster->patroni_cluster);
     *cluster = (struct real_cluster){0};
 }
 
