@@ -463,28 +463,52 @@ static bool waits_for_startup(struct real_backend *backend, struct op *op)
     return true;
 }
 
-/* Returns whether the node may take Patroni's primary back now, and if so prepares its demotion. */
+/* Returns whether the primaries in op->away can return to the node without destroying work in
+ * progress or a logical slot. */
+static bool spares_dependents(struct real_backend *backend, const struct op *op,
+                              const struct snapshot_node *node)
+{
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    CAU_AT_END(guard_clear) struct guard guard;
+    guard_init(&guard, real_view_rules(backend->view), snapshot);
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        const struct service_instance *primary = service_primary(service);
+        CAU_OWNED char *role = xasprintf("%s" STORE_PROMOTED, service->parent);
+        if (primary == NULL || streq(primary->node, node->name) ||
+            !snapshot_has_word(op->away, role)) {
+            continue;
+        }
+        CAU_OWNED char *work = guard_find_work(&guard, primary->node);
+        CAU_OWNED char *slot = guard_find_missing_slot(&guard, service, node->name);
+        if (work != NULL || slot != NULL) {
+            backend_say(backend, op->action.node,
+                        xasprintf("does not take back the primary of %s, which has %s%s",
+                                  service->name, work != NULL ? "" : "the logical slot ",
+                                  work != NULL ? work : slot));
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Returns whether Patroni could promote the node now, and if so prepares the primary's demotion. */
 static bool prepare_take_back(struct real_backend *backend, const struct op *op,
                               const struct snapshot_node *node)
 {
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
-    const struct service *service = snapshot->services.list;
-    const struct service_instance *primary = service_primary(service);
+    const struct service_instance *primary = service_primary(snapshot->services.list);
     if (primary == NULL || !guard_is_in_service(node) ||
         !patroni_may_succeed(&snapshot->patroni,
                              patroni_find_member(&snapshot->patroni, node->copy))) {
         return false;
     }
-    CAU_AT_END(guard_clear) struct guard guard;
-    guard_init(&guard, real_view_rules(backend->view), snapshot);
-    CAU_OWNED char *work = guard_find_work(&guard, primary->node);
-    CAU_OWNED char *slot = guard_find_missing_slot(&guard, service, node->name);
-    for (uint32_t i = 0; work == NULL && slot == NULL && i < backend->link_count; i++) {
+    for (uint32_t i = 0; i < backend->link_count; i++) {
         if (real_view_node(backend->view, i) == snapshot_find_node(snapshot, primary->node)) {
             watch_demotion(&backend->links[i], op);
         }
     }
-    return work == NULL && slot == NULL;
+    return true;
 }
 
 bool drain_resume(struct real_backend *backend, struct op *op)
@@ -525,6 +549,9 @@ bool drain_resume(struct real_backend *backend, struct op *op)
         .clear = snapshot->constraints_left,
         .clear_failures = op->action.clear_failures && node->facts.member && node->facts.clean,
         .limit_s = limit_seconds(left)};
+    if (request.failback == WIRE_FAILBACK_FORCED && !spares_dependents(backend, op, node)) {
+        request.failback = WIRE_FAILBACK_LATER; /* the core asks again, and then reports it */
+    }
     const struct wire_pair candidate = {PATRONI_CANDIDATE, node->copy};
     if (request.failback == WIRE_FAILBACK_FORCED && node->copy != NULL && *op->away != '\0' &&
         prepare_take_back(backend, op, node)) {

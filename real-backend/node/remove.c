@@ -72,7 +72,7 @@ static const char *find_obstacle(const struct node_job *job, bool is_busy)
         return "a run has stopped its cluster software, as " STACK_MARKER " records; start that";
     }
     if (job->kind == KIND_PATRONI && patroni_unit()->name != NULL &&
-        (patroni_has_ban() || patroni_read_hold() != PATRONI_NOT_HELD)) {
+        (patroni_has_block() || patroni_read_hold() != PATRONI_NOT_HELD)) {
         return "its copy of PostgreSQL is still banned or kept stopped; see `caucus check`";
     }
     return trial_is_open()

@@ -9,6 +9,7 @@
 # killed     The same, but the coordinator is killed while the writes are stopped. They must resume by themselves.
 # too-slow   The same, but the replica needs too long. The writes must resume, and the primary must stay until the next attempt.
 # failback   The primary moves back by --failback-mode Immediate.
+# backup     It must not move back, because a backup of its successor has begun. Only for PostgreSQL.
 # preferred  It moves back by a constraint, as soon as its node has lifted its ban.
 #
 # The row redis has all cases, and the others only those in which their databases differ.
@@ -31,7 +32,7 @@ case $row in
 redis) software=redis ;;
 mysql) software=mariadb schedule='burst killed' ;;
 mariadb) software=mariadb schedule=burst ;;
-paf) software=postgres row=postgres schedule=burst ;;
+paf) software=postgres row=postgres schedule='burst backup failback' ;;
 *) fail "there is no row '$row'; see the top of this file" ;;
 esac
 # shellcheck source=/dev/null
@@ -121,6 +122,16 @@ case_too_slow() {
 case_failback() {
     update_primary --failback-mode Immediate
     expect_success "$primary"
+}
+
+case_backup() {
+    update_primary --failback-mode Immediate
+    await 120 primary_is "$replica" || give_up "the primary does not move"
+    PGAPPNAME=pg_dump sql "$replica" 'select pg_sleep(600)' >/dev/null 2>&1 &
+    expect_success "$replica"
+    grep -q FailbackIncomplete "$work/$name/run/trace.txt" || add_problem "the run does not report the failback"
+    [ "$(sql "$replica" "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'pg_dump'")" = t ] ||
+        add_problem "the backup was ended"
 }
 
 case_preferred() {

@@ -32,13 +32,14 @@ char *patroni_drain_clients(void)
 {
     PATRONI_KEYS(keys);
     POSTGRES_SERVER(server);
-    patroni_keys_read(&keys);
+    if (!patroni_keys_read(&keys)) {
+        return xstrdup(keys.state.problem);
+    }
     const struct patroni_member *self = patroni_find_member(&keys.state, keys.state.self);
     if (!patroni_member_is_running(self) || !patroni_describe_server(&server)) {
         return NULL;
     }
-    /* A primary gets the tag too, because it runs as a replica for a moment after its switchover.
-     */
+    /* A primary gets the tag too, since it is a replica for a moment after its switchover. */
     char *why = patroni_add_ban("");
     if (why != NULL) {
         return why;
@@ -51,7 +52,7 @@ char *patroni_drain_clients(void)
     cau_msec begun = clock_monotonic_ms(), age = 0;
     for (; age < QUERIES_MS; age = clock_monotonic_ms() - begun) {
         cau_replace(&work, postgres_find_work(&server, age));
-        if (work == NULL || !node_has("%s/postmaster.pid", server.data)) {
+        if (work == NULL) {
             return NULL;
         }
         poll(NULL, 0, POLL_MS);

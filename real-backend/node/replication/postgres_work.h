@@ -17,7 +17,8 @@
 void postgres_report_work(const struct postgres_server *server, struct cau_text *report);
 
 /* Returns the first PROBE_WORK, malloc'd, or NULL. Each transaction of that age counts too, also
- * on a standby. */
+ * on a standby. A server that cannot be asked has none, so that a broken node can be drained for
+ * its rollback. */
 char *postgres_find_work(const struct postgres_server *server, cau_msec age);
 
 #endif

@@ -18,8 +18,7 @@ static void list_hosts(struct strv *ret, const struct snapshot *snapshot)
 {
     for (uint32_t i = 0; snapshot != NULL && i < snapshot->services.count; i++) {
         const struct service *service = &snapshot->services.list[i];
-        bool is_postgres =
-            snapshot->kind == KIND_PATRONI || cau_agent_has(service->agent, CAU_AGENT_WAL_SENDERS);
+        bool is_postgres = cau_agent_has(service->agent, CAU_AGENT_WAL_SENDERS);
         for (uint32_t k = 0; is_postgres && k < service->instance_count; k++) {
             strv_add_once(ret, service->instances[k].host);
         }

@@ -88,4 +88,9 @@ expect_text 'keeps no WAL for node2: half of the free disk space' "$work/unfit/t
 summarize unfit
 expect_text 'watchdog has failed' "$work/unfit/summary"
 expect_versions 1.0 2.0 2.0
+
+say "a node whose psql is broken can still be rolled back"
+on node2 sh -c 'chmod -x /usr/lib/postgresql/*/bin/psql'
+"$caucus" rollback testbed --partial --force --recover-limit 10s >"$work/rollback" 2>&1 || true # its watchdog is still missing
+[ "$(version_on node2)" = 1.0 ] || fail "node2 was not rolled back: $(cat "$work/rollback")"
 say "passed: $*"
