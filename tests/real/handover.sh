@@ -127,7 +127,7 @@ case_failback() {
 case_backup() {
     update_primary --failback-mode Immediate
     await 120 primary_is "$replica" || give_up "the primary does not move"
-    PGAPPNAME=pg_dump sql "$replica" 'select pg_sleep(600)' >/dev/null 2>&1 &
+    sql "$replica application_name=pg_dump" 'select pg_sleep(600)' >/dev/null 2>&1 &
     expect_success "$replica"
     grep -q FailbackIncomplete "$work/$name/run/trace.txt" || add_problem "the run does not report the failback"
     [ "$(sql "$replica" "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'pg_dump'")" = t ] ||

@@ -263,6 +263,9 @@ static void test_logical_slots(void)
     cluster.config = NULL;
     CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
     expect_drain("pg1", CAU_WHY_NONE, "pg3");
+    cluster.members[2] = MEMBER("10.0.0.3", REPLICA ",\"tags\":{\"nofailover\":true}");
+    CU_ASSERT_EQUAL_FATAL(read_cluster(cluster), 0);
+    expect_drain("pg1", CAU_WHY_REPLICA_BEHIND, "pg2"); /* only the other replica has the slot */
     clear();
 }
 
