@@ -333,5 +333,5 @@ caucus_test_long(fuzz.search 380 NEEDS fuzz RUN fuzz/run.sh 10
            ${coordinator}/snapshot ${coordinator}/reply ${node}/apt/parse ${node}/rpm/list tests/fuzz/)
 
 set(part clean)
-caucus_test_long(clean.debian12 600 ALONE RUN cleanroom.sh --suite bookworm scenarios/quickstart.sh
-    COVERS ${build} scenarios/quickstart.sh)
+caucus_test_long(clean.debian12 600 ALONE RUN cleanroom.sh --suite bookworm
+    COVERS ${build} scenarios/quickstart.sh tests/run.sh)
