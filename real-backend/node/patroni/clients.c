@@ -58,5 +58,7 @@ char *patroni_drain_clients(void)
         poll(NULL, 0, POLL_MS);
     }
     cau_replace(&work, postgres_find_work(&server, CAU_NEVER));
-    return work != NULL ? xasprintf("its database has %s", work) : NULL;
+    /* A broken node must be drained for its rollback. A switchover asks again. */
+    bool is_known = work != NULL && !starts_with(work, POSTGRES_UNKNOWN_WORK);
+    return is_known ? xasprintf("its database has %s", work) : NULL;
 }

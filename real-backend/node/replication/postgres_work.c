@@ -92,19 +92,21 @@ static void report_consumer(const struct postgres_server *server, char *row,
     }
 }
 
-/* Returns NULL, or the malloc'd PROBLEM of a server that has not answered. */
-static char *report_work(const struct postgres_server *server, cau_msec age,
-                         struct cau_text *report)
+static void report_work(const struct postgres_server *server, cau_msec age, struct cau_text *report)
 {
-    CAU_OWNED char *version = node_read("%s/PG_VERSION", server->data);
-    char *why = NULL;
+    CAU_OWNED char *version = node_read("%s/PG_VERSION", server->data), *why = NULL;
     if (strtol(wire_text(version), NULL, 10) < 10) {
-        return NULL;
+        return;
     }
     CAU_OWNED char *script = xasprintf(
         "\\set standby_age %lld\n\\set primary_age %lld\n%s", (long long)cau_msec_min(age, YEAR_MS),
         (long long)cau_msec_min(age, POSTGRES_OLD_TRANSACTION_MS), query);
     CAU_OWNED char *output = postgres_query(server, script, &why);
+    CAU_OWNED char *status = node_read("%s/postmaster.pid", server->data);
+    if (output == NULL && status != NULL && strstr(status, "\nstopping") == NULL) {
+        CAU_OWNED char *work = xasprintf(POSTGRES_UNKNOWN_WORK " (%s)", probe_skip_prefix(why));
+        db_append_line(report, server->service, PROBE_WORK, work);
+    }
     for (char *rest = output, *value; (value = strsep(&rest, "\n")) != NULL;) {
         const char *subject = strsep(&value, "\t");
         if (value != NULL && streq(subject, POSITION)) {
@@ -113,23 +115,17 @@ static char *report_work(const struct postgres_server *server, cau_msec age,
             db_append_line(report, server->service, subject, value);
         }
     }
-    return why;
 }
 
 void postgres_report_work(const struct postgres_server *server, struct cau_text *report)
 {
-    CAU_OWNED char *why = report_work(server, CAU_NEVER, report);
-    CAU_OWNED char *status = node_read("%s/postmaster.pid", server->data);
-    if (why != NULL && status != NULL && strstr(status, "\nstopping") == NULL) {
-        CAU_OWNED char *work = xasprintf("work that is not known (%s)", probe_skip_prefix(why));
-        db_append_line(report, server->service, PROBE_WORK, work);
-    }
+    report_work(server, CAU_NEVER, report);
 }
 
 char *postgres_find_work(const struct postgres_server *server, cau_msec age)
 {
     CAU_TEXT(report);
-    free(report_work(server, age, &report));
+    report_work(server, age, &report);
     CAU_OWNED char *key = xasprintf("%s\t%s\t", server->service, PROBE_WORK);
     const char *line = strstr(wire_text(report.data), key);
     return line != NULL ? xstrndup(line + strlen(key), strcspn(line + strlen(key), "\n")) : NULL;

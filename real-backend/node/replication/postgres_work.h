@@ -11,14 +11,16 @@
 /* A consumer must confirm a position within this time. Some confirm only once a minute. */
 #define POSTGRES_CONSUMER_MS 75000
 
+/* How PROBE_WORK begins if a running server cannot be asked. */
+#define POSTGRES_UNKNOWN_WORK "work that is not known"
+
 /* Appends the lines PROBE_WORK, PROBE_SLOT, PROBE_SLOT_IDLE, PROBE_LOG_KEPT and PROBE_LOG_WANTED. A
  * logical consumer counts as behind until this process has seen it confirm the primary's position
  * in time. */
 void postgres_report_work(const struct postgres_server *server, struct cau_text *report);
 
 /* Returns the first PROBE_WORK, malloc'd, or NULL. Each transaction of that age counts too, also
- * on a standby. A server that cannot be asked has none, so that a broken node can be drained for
- * its rollback. */
+ * on a standby. */
 char *postgres_find_work(const struct postgres_server *server, cau_msec age);
 
 #endif
