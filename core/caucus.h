@@ -15,7 +15,7 @@
 #include <stddef.h>
 
 #define CAU_CORE_VERSION     48u /* rises when equal inputs may give other decisions */
-#define CAU_PROGRESS_VERSION 2u  /* this and the one before can be read */
+#define CAU_PROGRESS_VERSION 3u  /* the earlier ones can be read too */
 
 struct cau_core;
 
@@ -114,6 +114,16 @@ struct cau_rest {
     bool handed_over; /* it waits for another coordinator, not for a window */
 };
 bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret);
+
+/* Returns the selection_digest of the run's plan, or 0 if the record has none. */
+uint32_t cau_progress_selection(const void *data, size_t size);
+
+/* The store may have a second record behind the first: that of a resting update, which waits until
+ * the first one's run has ended [SPEC 4.9]. Returns its offset, or `size` if there is none. */
+size_t cau_progress_find_waiting(const void *data, size_t size);
+
+/* Returns whether the first record is a resting update that a run with this plan sets aside. */
+bool cau_progress_is_set_aside(const void *data, size_t size, const struct cau_plan *plan);
 
 /* Upper bound of cau_progress for a plan. */
 size_t cau_progress_max(const struct cau_plan *plan);

@@ -98,6 +98,7 @@ struct cau_window {
 struct cau_plan_node {
     cau_msec turn_ms;         /* it is begun only while more than this is left of a window */
     uint32_t name_rank;       /* 0 .. nodes - 1, unique: the place by name, the last tie-breaker */
+    uint32_t name_digest;     /* finds its row in the progress of other nodes; 0 = not known */
     uint32_t order;           /* place in NodeOrder, or CAU_UNORDERED */
     uint32_t site_order;      /* place of its site in SiteAwareUpdatingOrder, or CAU_UNORDERED */
     uint32_t conflict_groups; /* bit set: two nodes that share a bit are never out together */
@@ -114,6 +115,7 @@ struct cau_plan {
     struct cau_guid orchestrator; /* OrchestratorGuid: this coordinator's own identity */
     uint64_t policy_digest; /* of the written policy, so that a successor can tell a difference */
     uint32_t nodes_digest;  /* of the nodes' names in their order; 0 = not known */
+    uint32_t selection_digest; /* of the options that choose updates and nodes; 0 = not known */
     struct cau_policy policy;
     struct cau_quorum_options quorum; /* as configured in the cluster */
     const struct cau_plan_node *nodes;
@@ -127,6 +129,7 @@ struct cau_plan {
     uint32_t window_count;                      /* 0: at any time */
     struct cau_window windows[CAU_WINDOWS_MAX]; /* rising */
     /* lock */
+    cau_msec dead_stamp; /* CAU_TAKEOVER_NOW takes only the lock with this stamp; 0 = any lock */
     cau_msec lock_settle_ms;    /* > token + consensus + election, waited in doubt: SPEC 4.3 */
     cau_msec lock_heartbeat_ms; /* default 5 min, well below the expiry */
     cau_msec lock_expiry_ms;    /* default 1 h of silence */

@@ -6,16 +6,15 @@
 
 #include <string.h>
 
-#define FLAGS_AT   6u
-#define POLICY_AT  24u
-#define START_AT   32u
-#define NODES_AT   40u
-#define NOTES_AT   44u
-#define STOP_AT    48u
-#define RESTS_AT   49u
-#define NAMED_AT   52u
-#define EPOCH_AT   60u
-#define VERSION_AT 4u
+#define FLAGS_AT     6u
+#define POLICY_AT    24u
+#define START_AT     32u
+#define NOTES_AT     44u
+#define STOP_AT      48u
+#define RESTS_AT     49u
+#define NAMED_AT     52u
+#define EPOCH_AT     60u
+#define SELECTION_AT 64u
 
 static bool has_head(const void *data, size_t size)
 {
@@ -79,11 +78,38 @@ bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret)
     if (!has_head(data, size) || (number_at(data, FLAGS_AT, 2) & HEAD_RESTING) == 0) {
         return false;
     }
-    bool has_epoch = size >= HEAD_SIZE && number_at(data, VERSION_AT, 2) > 1;
+    bool has_epoch = size >= HEAD_SIZE_V2 && number_at(data, VERSION_AT, 2) > 1;
     *ret = (struct cau_rest){.run = {number_at(data, RUN_AT, 8), number_at(data, RUN_AT + 8, 8)},
                              .began = (cau_msec)number_at(data, START_AT, 8),
                              .epoch = has_epoch ? (uint32_t)number_at(data, EPOCH_AT, 4) : 0,
                              .number = (uint16_t)number_at(data, RESTS_AT, 2),
                              .handed_over = (number_at(data, FLAGS_AT, 2) & HEAD_HANDED_OVER) != 0};
     return true;
+}
+
+uint32_t cau_progress_selection(const void *data, size_t size)
+{
+    bool has_one = has_head(data, size) && size >= HEAD_SIZE && number_at(data, VERSION_AT, 2) > 2;
+    return has_one ? (uint32_t)number_at(data, SELECTION_AT, 4) : 0;
+}
+
+size_t cau_progress_find_waiting(const void *data, size_t size)
+{
+    if (!has_head(data, size) || number_at(data, NODES_AT, 4) > CAU_NODES_MAX) {
+        return size;
+    }
+    size_t end = cau_progress_row_offset(number_at(data, VERSION_AT, 2),
+                                         (size_t)number_at(data, NODES_AT, 4));
+    struct cau_rest rest;
+    return end < size && cau_progress_resting((const uint8_t *)data + end, size - end, &rest)
+               ? end
+               : size;
+}
+
+bool cau_progress_is_set_aside(const void *data, size_t size, const struct cau_plan *plan)
+{
+    struct cau_rest rest;
+    return plan->mode == CAU_MODE_RUN && cau_progress_resting(data, size, &rest) &&
+           !cau_progress_is_rollback(data, size) && plan->selection_digest != 0 &&
+           cau_progress_selection(data, size) != plan->selection_digest;
 }

@@ -371,8 +371,9 @@ struct cau_lock_state {
     bool wanted; /* some barrier waits for a write */
     bool tell;   /* progress was made that a successor should know of */
     bool foreign_seen;
-    bool took_over; /* the progress of a predecessor was taken in */
-    uint8_t reserved[3];
+    bool took_over;     /* the progress of a predecessor was taken in */
+    bool held_by_other; /* somebody else has had it since this run began to rest */
+    uint8_t reserved[2];
 };
 
 /* The writes of bans: run/bans.c. */

@@ -36,6 +36,7 @@ TABLE(PUBLIC, struct cau_quorum_options, quorum);
 
 static const struct cau_field list_plan_node[] = {
     ALWAYS(struct cau_plan_node, name_rank, UINT),
+    PLAIN(struct cau_plan_node, name_digest, UINT),
     PLAIN(struct cau_plan_node, order, MAYBE),
     PLAIN(struct cau_plan_node, site_order, MAYBE),
     PLAIN(struct cau_plan_node, conflict_groups, UINT),
@@ -63,6 +64,8 @@ static const struct cau_field list_plan[] = {
     WORD(struct cau_plan, takeover, takeover),
     PLAIN(struct cau_plan, policy_digest, HEX),
     PLAIN(struct cau_plan, nodes_digest, UINT),
+    PLAIN(struct cau_plan, selection_digest, UINT),
+    PLAIN(struct cau_plan, dead_stamp, MSEC),
     STRUCT(struct cau_plan, policy, policy),
     STRUCT(struct cau_plan, quorum, quorum),
     PLAIN(struct cau_plan, votes_configured, UINT),

@@ -83,7 +83,8 @@ static void claim(struct cau_core *core, const struct cau_result *result, struct
         cau_run_abort(core, CAU_WHY_NOT_ALL_NODES_ONLINE, ret);
         return;
     }
-    if (!core->lock.took_over && !core->touched) {
+    if (!core->lock.took_over && !core->touched &&
+        !cau_progress_is_set_aside(result->progress, result->progress_size, &core->plan)) {
         cau_abandon_progress(core, result->progress, result->progress_size);
     }
     /* The nodes refuse lower epochs than they have seen, and the store may have been restored from
@@ -108,13 +109,28 @@ static bool is_other_kind(const struct cau_core *core, const struct cau_result *
                core->plan.policy.rollback;
 }
 
-/* Claims the lock for the run that rests in the store, if there is one; else for a new run. */
+/* Returns whether the store has a waiting run behind the first one, and sets `*ret` to it. */
+static bool has_waiting_run(const struct cau_result *result, struct cau_rest *ret)
+{
+    size_t at = cau_progress_find_waiting(result->progress, result->progress_size);
+    return at < result->progress_size &&
+           cau_progress_resting((const uint8_t *)result->progress + at, result->progress_size - at,
+                                ret);
+}
+
+/* Claims the lock for the run that rests in the store, if there is one with our selection; else for
+ * a new run. Only one run can be set aside [SPEC 4.9]. */
 static void claim_free(struct cau_core *core, const struct cau_result *result,
                        struct cau_actions *ret)
 {
     struct cau_rest rest;
-    if (core->plan.mode == CAU_MODE_RUN && !core->touched &&
-        cau_progress_resting(result->progress, result->progress_size, &rest)) {
+    if (cau_progress_is_set_aside(result->progress, result->progress_size, &core->plan)) {
+        if (has_waiting_run(result, &rest)) {
+            cau_run_abort(core, CAU_WHY_LOCKED, ret);
+            return;
+        }
+    } else if (core->plan.mode == CAU_MODE_RUN && !core->touched &&
+               cau_progress_resting(result->progress, result->progress_size, &rest)) {
         if (is_other_kind(core, result)) {
             cau_run_abort(core, CAU_WHY_OTHER_KIND_OF_RUN, ret);
             return;
@@ -122,6 +138,7 @@ static void claim_free(struct cau_core *core, const struct cau_result *result,
         core->lock.took_over = cau_load_progress(core, result->progress, result->progress_size);
         if (core->lock.took_over) {
             core->run = rest.run;
+            core->lock.held_by_other = rest.epoch != 0 && result->lock.epoch > rest.epoch;
             core->request_stale = 0; /* it was meant for this run */
         }
     }
@@ -129,20 +146,25 @@ static void claim_free(struct cau_core *core, const struct cau_result *result,
 }
 
 /* After a rest: is the run as we left it? If our rest was never stored, a successor's has the same
- * number. A lock that somebody holds by hand meanwhile is waited for [SPEC 4.8]. */
+ * number. A lock that somebody holds by hand meanwhile is waited for, and so is a run that has set
+ * ours aside [SPEC 4.8, 4.9]. */
 static void come_back(struct cau_core *core, const struct cau_result *result,
                       struct cau_actions *ret)
 {
     struct cau_rest rest;
     cau_msec expires = cau_msec_add(result->lock.stamp, core->plan.lock_expiry_ms);
-    if (!cau_progress_resting(result->progress, result->progress_size, &rest) ||
+    bool is_held = result->lock.phase != CAU_LOCK_FREE && core->now < expires;
+    bool is_set_aside = has_waiting_run(result, &rest) && cau_guid_equal(rest.run, core->run) &&
+                        (is_held || has_rest(result));
+    if (!(is_set_aside || cau_progress_resting(result->progress, result->progress_size, &rest)) ||
         !cau_guid_equal(rest.run, core->run) || rest.number != core->rests ||
         rest.epoch > core->lock.epoch) {
         cau_run_abort(core, CAU_WHY_CONTINUED_ELSEWHERE, ret);
-    } else if (result->lock.phase != CAU_LOCK_FREE && core->now < expires) {
+    } else if (is_held || is_set_aside) {
         core->lock.since = core->now;
         step(core, CAU_LOCKS_WATCHING, core->now + CAU_NOT_NOW_MS);
     } else {
+        core->lock.held_by_other = result->lock.epoch > core->lock.epoch;
         claim(core, result, ret);
     }
 }
@@ -188,6 +210,10 @@ static void meet_foreign(struct cau_core *core, const struct cau_result *result,
         core->lock.took_over = cau_load_progress(core, result->progress, result->progress_size);
         break;
     case CAU_TAKEOVER_NOW:
+        if (core->plan.dead_stamp != 0 && value->stamp != core->plan.dead_stamp) {
+            cau_run_abort(core, CAU_WHY_LOCKED, ret); /* it lives, or another successor was first */
+            return;
+        }
         core->lock.took_over = cau_load_progress(core, result->progress, result->progress_size);
         if (!core->lock.took_over) { /* held by hand, or by a run of which nothing can be read */
             cau_run_abort(core,

@@ -5,14 +5,17 @@
  *            digest u64, start i64, nodes u32, notes u32, stop reason u8, rests u16, windows lost
  *            u8, nodes digest u32 (the last two and the tag are 0 in older ones);
  *            idle windows u8, tag of the latest window that was counted or used u8, number of
- *            automatic canaries u16 (0 in older ones), epoch of the writer u32 (likewise)
+ *            automatic canaries u16 (0 in older ones), epoch of the writer u32 (likewise);
+ *            selection digest u32
  *     node   state class u8, intent u8, status u8, reason u8, error u8, attempt u8, restarts u16,
  *            flags u16, succeeded u16, failed u16, boot kind u8, soft u8, boot id u64, first
  *            suspended i64, suspended since i64, suspended for i64;
  *            the 7 enumerations of cau_node_stored as u8, its `work` u8 (0 in older ones),
- *            waited u32, trouble u32
+ *            waited u32, trouble u32;
+ *            digest of its name u32
  *
- * In version 1, head and node end at the semicolon, and the flags differ: see progress_v1.c. */
+ * Head and node end at their first semicolon in version 1, and at the second in version 2. The
+ * flags of version 1 differ: see progress_v1.c. */
 #include "core/progress.h"
 #include "core/run/run.h"
 
@@ -105,6 +108,7 @@ static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_
     put(&at, stored.work, 1);
     put(&at, stored.waited_s, 4);
     put(&at, stored.trouble_s, 4);
+    put(&at, cau_plan_node_at(core, cau_index(core, node))->name_digest, 4);
 }
 
 size_t cau_progress_max(const struct cau_plan *plan)
@@ -139,6 +143,7 @@ static void put_head(uint8_t *at, const struct cau_core *core)
     put(&at, core->idle_window_tag, 1);
     put(&at, core->auto_canaries, 2);
     put(&at, core->lock.epoch, 4);
+    put(&at, core->plan.selection_digest, 4);
 }
 
 size_t cau_progress_again(const struct cau_core *core, void *buf, size_t size,
@@ -303,35 +308,65 @@ static bool is_valid_row(const uint8_t *at, uint64_t version)
            node.suspended_ms >= -MOMENT_MAX && node.suspended_ms <= MOMENT_MAX; /* clocks differ */
 }
 
+static uint64_t get_at(const uint8_t *data, size_t offset, unsigned bytes)
+{
+    const uint8_t *at = data + offset;
+    return get(&at, bytes);
+}
+
 /* The record must have a head. */
 static uint64_t version_of(const uint8_t *data)
 {
-    const uint8_t *at = data + 4;
-    return get(&at, 2);
+    return get_at(data, VERSION_AT, 2);
 }
 
-static size_t head_size(uint64_t version)
+static bool has_our_nodes(const struct cau_core *core, const uint8_t *data, size_t size)
 {
-    return version == 1 ? HEAD_SIZE_V1 : HEAD_SIZE;
+    return cau_progress_fits(data, size, core->plan.node_count, core->plan.nodes_digest);
 }
 
-/* Is the record of a known version, with a valid row for each of our nodes? */
+/* Is the record of a known version, with valid rows that can be matched with our nodes? */
 static bool has_valid_rows(const struct cau_core *core, const uint8_t *data, size_t size)
 {
-    if (!cau_progress_fits(data, size, core->plan.node_count, core->plan.nodes_digest)) {
+    cau_msec began;
+    if (!cau_progress_began(data, size, &began)) {
         return false;
     }
-    uint64_t version = version_of(data);
-    size_t row_size = version == 1 ? ROW_SIZE_V1 : ROW_SIZE;
-    if (version == 0 || version > CAU_PROGRESS_VERSION ||
-        size != head_size(version) + row_size * core->plan.node_count) {
+    uint64_t version = version_of(data), count = get_at(data, NODES_AT, 4);
+    bool has_names = version > 2 && cau_plan_node_at(core, 0)->name_digest != 0;
+    if (version == 0 || version > CAU_PROGRESS_VERSION || count > CAU_NODES_MAX ||
+        cau_progress_find_waiting(data, size) != cau_progress_row_offset(version, (size_t)count) ||
+        !(has_names || has_our_nodes(core, data, size))) {
         return false;
     }
-    for (size_t i = 0; i < core->plan.node_count; i++) {
-        if (!is_valid_row(data + head_size(version) + i * row_size, version)) {
+    for (size_t i = 0; i < count; i++) {
+        if (!is_valid_row(data + cau_progress_row_offset(version, i), version)) {
             return false;
         }
     }
+    return true;
+}
+
+/* Parses the row of one of our nodes from a record that has valid rows. Returns false for a node
+ * that was added to the cluster since. */
+static bool parse_row_of(const struct cau_core *core, uint32_t node, const uint8_t *data,
+                         size_t size, struct cau_node *ret, uint8_t *ret_class)
+{
+    uint64_t version = version_of(data), count = get_at(data, NODES_AT, 4);
+    size_t row = node;
+    if (!has_our_nodes(core, data, size)) {
+        uint32_t name = cau_plan_node_at(core, node)->name_digest;
+        row = 0;
+        while (row < count &&
+               get_at(data, cau_progress_row_offset(version, row) + ROW_SIZE_V2, 4) != name) {
+            row++;
+        }
+    }
+    if (row == count) {
+        return false;
+    }
+    const uint8_t *at = data + cau_progress_row_offset(version, row);
+    parse_node(ret, &at, version, ret_class);
     return true;
 }
 
@@ -363,7 +398,6 @@ static bool parse_record(struct cau_core *core, const void *data, size_t size)
         core->idle_window_tag = (uint8_t)get(&at, 1);
         core->auto_canaries = (uint16_t)get(&at, 2);
     }
-    at = (const uint8_t *)data + head_size(version);
     core->notes |= notes;
     core->rests = rests;
     core->windows_lost = windows_lost;
@@ -380,7 +414,9 @@ static bool parse_record(struct cau_core *core, const void *data, size_t size)
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
         uint8_t class;
-        parse_node(node, &at, version, &class);
+        if (!parse_row_of(core, i, data, size, node, &class)) {
+            continue;
+        }
         core->lost_count += cau_restart_lost(node);
         core->lost_count += node->stored.watch == CAU_WATCH_LOST;
         core->gates_owed |= node->stored.gates_owed;
@@ -393,8 +429,8 @@ static bool parse_record(struct cau_core *core, const void *data, size_t size)
     return true;
 }
 
-/* Takes in a predecessor's progress. False when there is none, or none that this version can read,
- * or it belongs to another set of nodes: then this is a new run. */
+/* Takes in a predecessor's progress. False when there is none, or none that this version can read
+ * or match with its nodes: then this is a new run. */
 bool cau_load_progress(struct cau_core *core, const void *data, size_t size)
 {
     clear_loaded(core);
@@ -412,7 +448,6 @@ void cau_abandon_progress(struct cau_core *core, const void *data, size_t size)
     if (!has_valid_rows(core, data, size) || cau_progress_is_rollback(data, size)) {
         return;
     }
-    const uint8_t *rows = (const uint8_t *)data + head_size(version_of(data));
     const uint8_t *at = (const uint8_t *)data + RUN_AT;
     core->abandoned_run.hi = get(&at, 8);
     core->abandoned_run.lo = get(&at, 8);
@@ -420,14 +455,13 @@ void cau_abandon_progress(struct cau_core *core, const void *data, size_t size)
     struct cau_node stored;
     uint8_t class;
     bool drain_unproven = false;
-    at = rows;
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        parse_node(&stored, &at, version_of(data), &class);
-        drain_unproven |= stored.intent == CAU_INTENT_SUSPEND;
+        drain_unproven |= parse_row_of(core, i, data, size, &stored, &class) &&
+                          stored.intent == CAU_INTENT_SUSPEND;
     }
-    at = rows;
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        parse_node(&stored, &at, version_of(data), &class);
-        cau_marks_inherit(core, i, &stored, cau_progress_stopping(data, size), drain_unproven);
+        if (parse_row_of(core, i, data, size, &stored, &class)) {
+            cau_marks_inherit(core, i, &stored, cau_progress_stopping(data, size), drain_unproven);
+        }
     }
 }

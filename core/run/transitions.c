@@ -245,7 +245,13 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
     emit_map(core, ret);
     touch_nodes_in_need_of_help(core);
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        cau_service_check_promotion(core, cau_node_at(core, i));
+        struct cau_node *node = cau_node_at(core, i);
+        cau_service_check_promotion(core, node);
+        /* Only a new run gives a finished node the turn that its mark needs [SPEC 4.9]. */
+        if (core->lock.held_by_other && node->status == CAU_STATUS_SUCCEEDED &&
+            node->facts.mark != CAU_WHY_NONE) {
+            cau_run_stop(core, CAU_WHY_MARKED_MEANWHILE);
+        }
     }
     if (core->notes & CAU_NOTE_LAGGING_PROMOTED) {
         cau_service_stop_run(core, CAU_WHY_LAGGING_PROMOTED, 0); /* a predecessor has stored it */

@@ -580,6 +580,7 @@ void real_backend_free(struct real_backend *backend)
     uv_close((uv_handle_t *)&backend->asked, NULL);
     uv_run(&backend->loop, UV_RUN_DEFAULT);
     uv_loop_close(&backend->loop);
+    free(backend->read_progress);
     for (uint32_t i = 0; i < backend->link_count; i++) {
         free(backend->links[i].said);
         strv_clear(&backend->links[i].printed);

@@ -173,6 +173,7 @@ struct real_backend {
     size_t id_count;
     struct cau_guid run; /* the run whose files are saved */
     char key[WIRE_KEY];  /* of the lock as it was written last; "" = never */
+    char *read_progress; /* as the last read of the lock has found it, base64; or NULL */
     cau_msec last;       /* time of the last event */
     cau_msec born;
     cau_msec measure_tick; /* measure.c has handled its timers up to then */

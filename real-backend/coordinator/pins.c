@@ -22,7 +22,7 @@ static void append_line(struct cau_text *file, struct pin pin)
     cau_text_say(file, "\n");
 }
 
-char *pins_write(const struct real_texts *texts, const struct cau_names *names)
+char *pins_write(const struct real_texts *texts, const struct cau_names *names, bool with_versions)
 {
     CAU_TEXT(file);
     if (real_texts_restriction(texts) != NULL) {
@@ -36,7 +36,7 @@ char *pins_write(const struct real_texts *texts, const struct cau_names *names)
         }
         const struct wire_pair *pins;
         uint32_t count = real_texts_pins(texts, (uint8_t)plugin, &pins);
-        for (uint32_t i = 0; i < count; i++) {
+        for (uint32_t i = 0; with_versions && i < count; i++) {
             append_line(&file, (struct pin){.plugin = names->plugins[plugin],
                                             .name = pins[i].name,
                                             .version = pins[i].value});

@@ -15,8 +15,8 @@
 
 #define PINS_PREFIX "pins-"
 
-/* The file's content, malloc'd; NULL if nothing is pinned. */
-char *pins_write(const struct real_texts *texts, const struct cau_names *names);
+/* The file's content, malloc'd; NULL if it would be empty. */
+char *pins_write(const struct real_texts *texts, const struct cau_names *names, bool with_versions);
 
 /* Pins those versions of a file whose names have no pin yet. Pins of plug-ins that are not in the
  * plan are ignored. Its approvals replace any others. Returns false if a line cannot be read. */

@@ -70,6 +70,26 @@ static bool any_note(const struct snapshot *snapshot)
     return any;
 }
 
+/* Returns the progress to store, base64: the run's own, and behind it that of a resting run which
+ * it has set aside, unless that was asked to stop [SPEC 4.9]. A replay may write without a read. */
+static char *add_waiting_run(const struct real_backend *backend, const struct op *op)
+{
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    const char *found = backend->read_progress != NULL ? backend->read_progress
+                        : snapshot != NULL             ? wire_text(snapshot->progress)
+                                                       : "";
+    size_t size = 0, own_size = 0;
+    CAU_OWNED char *stored = wire_base64_read(found, &size);
+    CAU_OWNED char *own = wire_base64_read(wire_text(op->progress), &own_size);
+    size_t at = cau_progress_is_set_aside(stored, size, backend->options.plan)
+                    ? 0
+                    : cau_progress_find_waiting(stored, size);
+    CAU_TEXT(both);
+    cau_text_add(&both, wire_text(own), own_size);
+    cau_text_add(&both, wire_text(stored) + at, size - at);
+    return wire_base64(both.data, both.size);
+}
+
 static bool send_lock_write(struct real_backend *backend, struct op *op)
 {
     if (op->action.lock_want.phase == CAU_LOCK_FREE && clears_up(backend, op)) {
@@ -87,11 +107,12 @@ static bool send_lock_write(struct real_backend *backend, struct op *op)
     }
     CAU_OWNED char *primaries =
         copy_tracker_format(real_view_rules(backend->view)->copies, &op->action.lock_want);
+    CAU_OWNED char *progress = add_waiting_run(backend, op);
     struct wire_request request = {.verb = WIRE_LOCK_WRITE,
                                    .primaries = primaries,
                                    .expect = wire_lock(&op->action.lock_expect, expect),
                                    .want = wire_lock(&op->action.lock_want, want),
-                                   .progress = wire_text(op->progress),
+                                   .progress = progress,
                                    .holder = wire_text(holder),
                                    .marks = marks,
                                    .clear =
@@ -300,6 +321,14 @@ static void take_lock(struct real_backend *backend, struct op *op, const struct 
     if (read && said->code == CAU_RC_OK && wire_text(said->progress)[0] != '\0') {
         cau_replace(&op->progress, wire_base64_read(said->progress, &result->progress_size));
         result->progress = op->progress;
+    }
+    if (read && said->code == CAU_RC_OK) {
+        const struct snapshot *snapshot = real_view_snapshot(backend->view);
+        bool is_stopped = snapshot != NULL && snapshot->request.id != 0 &&
+                          snapshot->request.kind == CAU_REQUEST_STOP &&
+                          cau_progress_is_set_aside(result->progress, result->progress_size,
+                                                    backend->options.plan);
+        cau_replace(&backend->read_progress, xstrdup(is_stopped ? "" : wire_text(said->progress)));
     }
     if (!read && said->code == CAU_RC_REFUSED) {
         marks_on_refusal(backend);

@@ -271,8 +271,9 @@ static void offer(struct real_backend *backend, const struct op *op,
 static bool store_pins(struct real_backend *backend, struct op *op)
 {
     char key[WIRE_KEY];
-    char *pins =
-        op->action.epoch != 0 ? pins_write(backend->options.texts, backend->options.names) : NULL;
+    char *pins = op->action.epoch != 0
+                     ? pins_write(backend->options.texts, backend->options.names, true)
+                     : NULL;
     if (pins == NULL) {
         return false;
     }

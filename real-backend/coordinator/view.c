@@ -517,6 +517,18 @@ static uint8_t find_observers(const struct real_view *view, uint32_t ret[CAU_OBS
     return count;
 }
 
+/* While another run has set this one aside, a request is meant for that other run [SPEC 4.9]. */
+static bool is_set_aside(const struct snapshot *snapshot, struct cau_guid run)
+{
+    size_t size = 0;
+    struct cau_rest rest;
+    CAU_OWNED char *progress =
+        snapshot->request.id != 0 ? wire_base64_read(wire_text(snapshot->progress), &size) : NULL;
+    size_t at = cau_progress_find_waiting(progress, size);
+    return at < size && cau_progress_resting(progress + at, size - at, &rest) &&
+           rest.run.hi == run.hi && rest.run.lo == run.lo;
+}
+
 static void join_cluster(struct real_view *view, struct cau_view *ret)
 {
     uint32_t observers[CAU_OBSERVERS_MAX];
@@ -533,7 +545,8 @@ static void join_cluster(struct real_view *view, struct cau_view *ret)
             cau_quorum_facts_from_votes(&snapshot->votes, snapshot->observer.quorate);
         if (i == 0) {
             all = own;
-            ret->request = snapshot->request;
+            ret->request = is_set_aside(snapshot, view->rules.run) ? (struct cau_request){0}
+                                                                   : snapshot->request;
             ret->cluster_maintenance = snapshot->maintenance;
             ret->idle = snapshot->idle;
             ret->lock_epoch = snapshot->lock.epoch;

@@ -1,5 +1,5 @@
-/* What an operator writes into the cluster's store, from any machine. `caucus stop`, `pause` and
- * `continue` leave a numbered request for whoever drives the run; `caucus run --suspend-node` and
+/* What an operator writes into the cluster's store, from any machine. `caucus stop` and
+ * `pause` leave a numbered request for whoever drives the run; `caucus run --suspend-node` and
  * `--resume-node` set a mark that all following runs heed. */
 #include "core/driver/exit.h"
 #include "real-backend/capture/scenario.h"
@@ -8,23 +8,36 @@
 #include "real-backend/run/waiting.h"
 #include <unistd.h>
 
-#define PATIENCE_MS 10000 /* for the run to take it up */
-#define PAUSE_MS    300
-
 static const struct {
-    const char *command, *word, *done, *late;
+    const char *command, *done;
 } kinds[] = {
-    {"stop", "Stop", "the run is stopping", "stop"},
-    {"pause", "Pause", "the run is paused and starts no more nodes", "pause"},
-    {"continue", "Resume", "the run continues", "continue"},
+    [CAU_REQUEST_STOP] = {"stop", "the run is stopping"},
+    [CAU_REQUEST_PAUSE] = {"pause", "the run is paused and starts no more nodes"},
 };
+
+int run_send_request(const struct run_request *request, const struct real_cluster *cluster,
+                     const struct real_answer *answer, enum cau_request_kind kind)
+{
+    CAU_OWNED char *who = run_who();
+    RUN_REPLY reply = {0};
+    struct wire_request ask = {
+        .verb = WIRE_ASK, .name = cau_word(&cau_words_request, kind), .text = who};
+    int code = run_send(request, cluster, answer->contact, ask, &reply);
+    if (code != 0 || reply.code == CAU_RC_OK) {
+        return code;
+    }
+    run_say(request, "the request could not be written: %s",
+            reply.code == CAU_RC_NO_QUORUM ? "the cluster has no quorum"
+                                           : cau_word(&cau_words_result, reply.code));
+    return CAU_EXIT_UNREACHABLE;
+}
 
 /* Waits for the acknowledgement. */
 static int wait_for_it(const struct run_request *request, const struct real_cluster *cluster,
-                       size_t kind)
+                       enum cau_request_kind kind)
 {
     RUN_ANSWER answer = {0};
-    for (cau_msec limit = run_now() + PATIENCE_MS;; usleep(PAUSE_MS * 1000)) {
+    for (cau_msec limit = run_now() + RUN_REQUEST_MS;; usleep(RUN_POLL_MS * 1000)) {
         int code = run_refresh(request, cluster, &answer);
         if (code != 0) {
             return code;
@@ -36,7 +49,7 @@ static int wait_for_it(const struct run_request *request, const struct real_clus
         if (run_now() >= limit) {
             run_say(request,
                     "no answer from the run within 10 s; it will %s when its coordinator is back",
-                    kinds[kind].late);
+                    kinds[kind].command);
             return CAU_EXIT_FAILED;
         }
     }
@@ -45,10 +58,10 @@ static int wait_for_it(const struct run_request *request, const struct real_clus
 /* The runs are canceled already. The request only wakes their coordinators, which may be dead. */
 static int wait_for_waiting_runs(const struct real_cluster *cluster)
 {
-    cau_msec limit = run_now() + PATIENCE_MS;
+    cau_msec limit = run_now() + RUN_REQUEST_MS;
     for (bool pending = true; pending;) {
         RUN_ANSWER answer = {0};
-        usleep(PAUSE_MS * 1000);
+        usleep(RUN_POLL_MS * 1000);
         pending = run_try_refresh(cluster, &answer) && answer.snapshot.request.id != 0;
         if (pending && run_now() >= limit) {
             run_waiting_acknowledge(cluster, &answer);
@@ -60,10 +73,10 @@ static int wait_for_waiting_runs(const struct real_cluster *cluster)
 }
 
 static int ask(const struct run_request *request, const struct real_cluster *cluster,
-               const struct real_answer *answer, size_t kind)
+               const struct real_answer *answer, enum cau_request_kind kind)
 {
     bool rests = run_rests(&answer->snapshot, NULL), waited = false;
-    bool stop = strcmp(kinds[kind].command, "stop") == 0;
+    bool stop = kind == CAU_REQUEST_STOP;
     int code = stop && !run_has_begun(&answer->snapshot)
                    ? run_waiting_cancel(request, cluster, answer, &waited)
                    : 0;
@@ -71,27 +84,16 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
         return code;
     }
     if (answer->snapshot.lock.phase == CAU_LOCK_FREE && !rests && !waited) {
-        run_say(request, "there is no run in progress on cluster %s%s", capture_name(answer),
-                streq(kinds[kind].command, "continue") ? "; " RUN_AFTER_STOP : "");
+        run_say(request, "there is no run in progress on cluster %s", capture_name(answer));
         return CAU_EXIT_REFUSED;
     }
-    CAU_OWNED char *who = run_who();
-    RUN_REPLY reply = {0};
-    struct wire_request ask = {.verb = WIRE_ASK, .name = kinds[kind].word, .text = who};
-    code = run_send(request, cluster, answer->contact, ask, &reply);
-    if (code != 0) {
+    if ((code = run_send_request(request, cluster, answer, kind)) != 0) {
         return code;
-    }
-    if (reply.code != CAU_RC_OK) {
-        run_say(request, "the request could not be written: %s",
-                reply.code == CAU_RC_NO_QUORUM ? "the cluster has no quorum"
-                                               : cau_word(&cau_words_result, reply.code));
-        return CAU_EXIT_UNREACHABLE;
     }
     if (rests) {
         printf("the run is waiting for its next window or coordinator; it will %s as soon as a "
                "coordinator reads the request\n",
-               kinds[kind].late);
+               kinds[kind].command);
         return 0;
     }
     return waited ? wait_for_waiting_runs(cluster) : wait_for_it(request, cluster, kind);
@@ -101,10 +103,8 @@ int run_cmd_ask(struct run_request *request)
 {
     RUN_CLUSTER cluster = {0};
     RUN_ANSWER answer = {0};
-    size_t kind = 0;
-    while (strcmp(kinds[kind].command, request->command->name) != 0) {
-        kind++;
-    }
+    enum cau_request_kind kind =
+        streq(request->command->name, "stop") ? CAU_REQUEST_STOP : CAU_REQUEST_PAUSE;
     int code = run_reach(request, &cluster, &answer);
     return code != 0 ? code : ask(request, &cluster, &answer, kind);
 }

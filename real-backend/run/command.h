@@ -15,7 +15,7 @@ enum run_which {
     RUN_RUN = 1u << 0,
     RUN_SCAN = 1u << 1,
     RUN_STATUS = 1u << 2,
-    RUN_ASK = 1u << 3, /* stop, pause, continue */
+    RUN_ASK = 1u << 3, /* stop, pause */
     RUN_RECOVER = 1u << 4,
     RUN_LOCK = 1u << 5,
     RUN_PLUGIN = 1u << 6,
@@ -50,8 +50,6 @@ struct run_setting {
  */
 #define RUN_ASK_MS 60000
 
-#define RUN_AFTER_STOP "after a stop, `caucus status` shows the command that does what remains"
-
 /* The plan that a run follows: see saved_plan/saved_plan.h. */
 struct saved_plan {
     const char *dir, *digest; /* --plan and --digest, or NULL */
@@ -62,6 +60,7 @@ struct saved_plan {
     char *missing;            /* the digest of the run's plan, if no node has a copy */
     char *stopped_for;        /* the difference for which the run was asked to stop, or NULL */
     char *incomplete;         /* why planned updates may be missing at the end, or NULL */
+    bool nodes_changed;       /* since the plan was made, which `caucus continue` accepts */
     bool has_run_options;     /* the options are known to be those of the unfinished run */
     struct strv installed_on; /* nodes with an installation result, which may not be stored yet */
     bool postponed;           /* versions and requirements are still to be checked */
@@ -95,8 +94,12 @@ struct run_request {
     size_t setting_count;
     char *schedule[RUN_SCHEDULE_MAX]; /* of `role` */
     uint32_t rule_count;
-    const char *as_role; /* the node on which the self-updating role has started us, or NULL */
-    bool no_wait;        /* for a window */
+    const char *as_role;  /* the node on which the self-updating role has started us, or NULL */
+    bool no_wait;         /* for a window */
+    bool same_options;    /* the flag, which `continue` implies */
+    bool selects_undo;    /* the plug-in's arguments were typed for a rollback */
+    struct cJSON *stored; /* the record of stored_options.h that applies, or NULL */
+    cau_msec dead_stamp;  /* of the lock whose coordinator `continue` has found dead, or 0 */
     int argc;
     char **argv;                   /* argv[0] is the command */
     char **rest;                   /* what stands after "--", NULL-ended; or NULL */
@@ -105,6 +108,16 @@ struct run_request {
 
 /* Reads the command line and the profile, and runs the command. Returns the exit code. */
 int run_command_main(const struct run_command *command, int argc, char **argv);
+
+/* Returns whether the option of that name is on the command line. */
+bool run_request_has_setting(const struct run_request *request, const char *name);
+
+/* Returns whether the user may be asked, or has answered in advance. */
+bool run_can_confirm(const struct run_request *request);
+
+/* Asks the question and reads the answer, unless the options answer it. Returns 0 for yes, or an
+ * exit code after a message. */
+int run_confirm(const struct run_request *request, const char *question);
 
 /* Locals that are released at the end of their block. Initialize them with {0}. */
 #define RUN_CLUSTER CAU_AT_END(real_cluster_done) struct real_cluster
@@ -167,6 +180,14 @@ int run_cmd_check(struct run_request *request);
 int run_cmd_scan(struct run_request *request);
 int run_cmd_status(struct run_request *request);
 int run_cmd_ask(struct run_request *request);
+int run_cmd_continue(struct run_request *request);
+
+/* Leaves a request for the run's coordinator. Returns 0, or an exit code after a message. */
+int run_send_request(const struct run_request *request, const struct real_cluster *cluster,
+                     const struct real_answer *answer, enum cau_request_kind kind);
+#define RUN_REQUEST_MS 10000 /* within which a coordinator accepts it */
+#define RUN_POLL_MS    300
+
 int run_cmd_plugin(struct run_request *request);
 int run_cmd_lock(struct run_request *request);
 int run_cmd_role(struct run_request *request);

@@ -49,7 +49,7 @@ static void on_signal(int number)
         say_in_signal("\ncaucus run: canceled before it started\n");
         real_backend_give_up(asked); /* it allows that in a signal handler */
     } else if (resting) {
-        say_in_signal("\ncaucus run: no longer waiting; `caucus run --resume` waits again\n");
+        say_in_signal("\ncaucus run: no longer waiting; `caucus continue` waits again\n");
         _exit(CAU_EXIT_RESTING);
     } else if (signals == 1 && asked != NULL) {
         say_in_signal("\ncaucus run: stopping: nothing new is started, nodes return to service.");
@@ -58,7 +58,7 @@ static void on_signal(int number)
         say_in_signal("Press Ctrl-C again to quit immediately.\n");
         real_backend_ask(asked, CAU_REQUEST_STOP); /* it allows that in a signal handler */
     } else if (signals > 1) {
-        say_in_signal("\ncaucus run: aborted; `caucus run --resume` continues the run\n");
+        say_in_signal("\ncaucus run: aborted; `caucus continue` continues the run\n");
         _exit(CAU_EXIT_INTERNAL);
     }
 }
@@ -240,7 +240,7 @@ static void interrupt_for_password(struct run *run)
     run->waiting.exit_code = CAU_EXIT_INPUT;
     if (run_status(run).touched) {
         run_say(run->request,
-                "%s: the run was interrupted; with the right password, `caucus run --resume` "
+                "%s: the run was interrupted; with the right password, `caucus continue` "
                 "continues it",
                 run->live.path);
     }
@@ -367,7 +367,7 @@ static void on_update_line(void *ctx, const char *line, size_t size)
 /* What the nodes keep of this run: report, result, records and journal. */
 static char *saved_file(void *ctx, uint32_t index, char **ret_name)
 {
-    enum { REPORT, RESULT, RECORDS, JOURNAL };
+    enum { REPORT, RESULT, RECORDS, JOURNAL, OPTIONS };
     struct run *run = ctx;
     uint64_t epoch = run_status(run).epoch;
     if (index == REPORT) {
@@ -389,6 +389,10 @@ static char *saved_file(void *ctx, uint32_t index, char **ret_name)
         *ret_name = xasprintf("journal-%" PRIu64 ".ndjson",
                               run->first_epoch != 0 ? run->first_epoch : epoch);
         return run_read(run, "journal.ndjson", NULL);
+    }
+    if (index == OPTIONS && run->plan.mode == CAU_MODE_RUN && run_load_past(run) != NULL) {
+        *ret_name = xstrdup(RUN_OPTIONS_FILE);
+        return run_format_options(run);
     }
     return NULL;
 }
@@ -498,6 +502,7 @@ static void warn_about_added_nodes(struct run *run, const struct snapshot *snaps
             is_added = !streq(run->names.nodes[k], node->name);
         }
         if (is_added) {
+            run->has_added_node = true;
             run_say(run->request,
                     "warning: %s was added to the cluster after this run began, so only the next "
                     "run updates it",
@@ -623,7 +628,7 @@ int run_drive(struct run *run, enum cau_event_kind first)
     }
     struct cau_status_run status = run_status(run);
     if (status.state != CAU_RUN_ENDED && (status.rests_until == 0 || rc != 0)) {
-        run_say(run->request, "%s: the run was interrupted: %s; `caucus run --resume` continues it",
+        run_say(run->request, "%s: the run was interrupted: %s; `caucus continue` continues it",
                 run->live.path, strerror(rc < 0 ? -rc : EIO));
         return rc == -ECONNRESET ? CAU_EXIT_UNREACHABLE : CAU_EXIT_INTERNAL;
     }
@@ -633,6 +638,8 @@ int run_drive(struct run *run, enum cau_event_kind first)
 void run_done(struct run *run)
 {
     cJSON_Delete(run->past);
+    cJSON_Delete(run->own_options);
+    free(run->earlier_approval);
     cJSON_Delete(run->offers);
     cJSON_Delete(run->database_notes);
     run_waiting_end(&run->waiting, run);

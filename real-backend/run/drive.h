@@ -60,6 +60,9 @@ struct run {
     struct run_live live;       /* its path is NULL unless it is open */
     char *report;               /* the text of report.json as it was last folded, or NULL */
     struct cJSON *past;         /* see account/past.h; or NULL */
+    struct cJSON *own_options;  /* see stored_options.h; until `past` takes them */
+    char *earlier_approval;     /* the digest of the approved updates of a run that it continues */
+    uint32_t selection_digest;  /* for the plan */
     struct real_backend *backend;
     struct notices *notices; /* or NULL */
     struct run_seam seam;
@@ -76,8 +79,10 @@ struct run {
     struct stored_run fetched;
     bool *states_due;        /* by node: the cluster does not know it yet */
     cau_msec other_heard_at; /* the coordinator that had the lock at first; 0 = nobody had it */
-    bool other_is_silent;    /* ... for longer than a living one would be */
+    bool other_is_dead;      /* ... as far as liveness.h can tell */
     uint64_t first_epoch;    /* of this process: the nodes keep its journal under that number */
+    bool has_approved_list;  /* and not only its digest */
+    bool has_added_node;     /* the cluster has gained one that the run does not update */
     bool continues;          /* a run that another coordinator began */
     bool updates_due;        /* lines of updates.ndjson are not on the disk */
     bool report_due;         /* a node or the run has a result */

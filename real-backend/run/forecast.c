@@ -247,7 +247,7 @@ static int load_approved(struct real_texts *texts, struct run_request *request,
     for (uint32_t i = 0; i < scenario->plugin_count; i++) {
         plugins[run.names.plugin_count++] = scenario->plugins[i].name;
     }
-    int code = run_approve(&run, &answer->snapshot);
+    int code = run_approve(&run, answer);
     scenario_free(scenario);
     return code;
 }

@@ -7,8 +7,8 @@
 #include "core/driver/times.h"
 #include "core/driver/words.h"
 #include "core/util/plain.h"
-#include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/run/account/commands.h"
+#include "real-backend/run/liveness.h"
 
 /* A living coordinator writes the lock at each heartbeat, and tries again for a while. */
 #define ALIVE_MS (CAU_LOCK_HEARTBEAT_MS + 60000)
@@ -77,6 +77,8 @@ char *run_holder_write(const struct run_holder *holder)
         if (holder->by_role) {
             json_put_int(&json, "role", 1);
         }
+        CAU_OWNED char *identity = run_identify_process(holder->process);
+        json_put_string(&json, "identity", identity);
         json_put_int(&json, "patience", holder->patience);
         put_nodes(&json, holder);
         if (holder->wait_count > 0) {
@@ -131,11 +133,9 @@ struct run_holder run_holder_read(const struct snapshot *snapshot)
     JSON_OWNED *beside = read_object(snapshot->holder);
     JSON_OWNED *by_hand = read_object(snapshot->progress);
     const cJSON *json = beside != NULL ? beside : by_hand;
-    CAU_AT_END(marks_clear) struct marks marks = {0};
-    marks_parse(&marks, snapshot->marks);
     struct run_holder holder = {.who = get_line(json, "who"),
                                 .why = get_line(json, "why"),
-                                .approved = xstrdup(wire_text(marks.approved)),
+                                .identity = get_line(json, "identity"),
                                 .since = get_positive(json, "since"),
                                 .process = (long)get_positive(json, "process"),
                                 .by_hand = by_hand != NULL || run_rests(snapshot, NULL),
@@ -163,6 +163,24 @@ bool run_rests(const struct snapshot *snapshot, struct cau_rest *ret)
     size_t size = 0;
     CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
     return cau_progress_resting(progress, size, ret != NULL ? ret : &(struct cau_rest){0});
+}
+
+bool run_is_set_aside(const struct snapshot *snapshot, struct cau_rest *ret)
+{
+    size_t size = 0;
+    CAU_OWNED char *progress = wire_base64_read(wire_text(snapshot->progress), &size);
+    size_t at = cau_progress_find_waiting(progress, size);
+    return at < size && cau_progress_resting(progress + at, size - at,
+                                             ret != NULL ? ret : &(struct cau_rest){0});
+}
+
+struct run_progress run_read_progress(const struct snapshot *snapshot)
+{
+    size_t size = 0;
+    CAU_OWNED void *data = wire_base64_read(wire_text(snapshot->progress), &size);
+    return (struct run_progress){cau_progress_selection(data, size),
+                                 cau_progress_stopping(data, size), cau_progress_paused(data, size),
+                                 cau_progress_is_rollback(data, size)};
 }
 
 const struct run_holder_node *run_holder_node(const struct run_holder *holder, const char *name)
@@ -200,7 +218,7 @@ void run_holder_done(struct run_holder *holder)
     free(holder->nodes);
     free(holder->who);
     free(holder->why);
-    free(holder->approved);
+    free(holder->identity);
 }
 
 void run_holder_put(const struct run_holder *holder, struct json_writer *json)
@@ -247,11 +265,9 @@ static void advise(const struct run_request *request, const struct run_holder *h
     const char *host = run_holder_host(holder);
     if (!holder->by_hand) {
         run_say(request,
-                "`caucus status %s` shows whether that coordinator is alive; a live one reports "
-                "at least every 5 minutes. If it is dead, continue its run with `caucus run "
-                "--resume` on %s or with `caucus run %s --take-over` from here; `caucus recover "
-                "%s` only clears the lock",
-                cluster, host, cluster, cluster);
+                "`caucus continue %s` finishes that run if its coordinator has died, and leaves a "
+                "live one alone",
+                cluster);
     } else if (holder->process == 0) {
         run_say(request,
                 "`caucus lock release %s` releases the lock when run by the same user on the "

@@ -1,5 +1,5 @@
 /* Who has a cluster's lock, as people want to know it: who, since when, what for, and whether that
- * one is still alive. Nothing is decided by it; the lock itself is a number (node/store.h). */
+ * one is still alive. The lock itself is a number (node/store.h). */
 #ifndef RUN_HOLDER_H
 #define RUN_HOLDER_H
 
@@ -29,7 +29,7 @@ struct run_holder {
     long process;   /* that has it, on its machine; 0 = none: it stays until it is released */
     bool by_hand;   /* `caucus lock take`, not a run */
     /* of a run */
-    char *approved;       /* from struct marks, which outlasts a rest; "" = none */
+    char *identity;       /* of that process; see liveness.h. "" = not known */
     bool by_role;         /* the self-updating role has started it */
     cau_msec patience;    /* how long a node is waited for that is gone; 0 = not known */
     struct run_ends ends; /* when it will */
@@ -58,6 +58,17 @@ bool run_holder_is_role(const struct snapshot *snapshot);
 
 /* Has a run left its progress in the cluster, to be continued? `ret` may be NULL. */
 bool run_rests(const struct snapshot *snapshot, struct cau_rest *ret);
+
+/* The same for a run that waits until another one has ended [SPEC 4.9]. */
+bool run_is_set_aside(const struct snapshot *snapshot, struct cau_rest *ret);
+
+/* What the stored progress says about its run. All zero if there is none. */
+struct run_progress {
+    uint32_t selection; /* the digest */
+    uint8_t stopping;   /* enum cau_reason */
+    bool is_paused, is_rollback;
+};
+struct run_progress run_read_progress(const struct snapshot *snapshot);
 
 /* What stands beside the lock: base64, malloc'd. `who` is this account here. */
 char *run_holder_write(const struct run_holder *holder);

@@ -167,7 +167,8 @@ static bool is_hook(const struct cau_option *option)
     return streq(option->name, "gate") || streq(option->name, "notify");
 }
 
-bool run_setting_is_secret(const struct run_setting *setting)
+/* Would scenario.json hide a part of this option's value, or does it look secret? */
+static bool run_setting_is_secret(const struct run_setting *setting)
 {
     const char *text = setting->text;
     CAU_OWNED char *shown = is_hook(setting->option) ? cau_redact_hook(text) : cau_redact(text);

@@ -76,9 +76,6 @@ char *run_live_unfinished(const char *home, const char *cluster, char **reterr_w
 
 /* ---- live.c ---- */
 
-/* Would scenario.json hide a part of this option's value, or does it look secret? */
-bool run_setting_is_secret(const struct run_setting *setting);
-
 /* A fresh one. Returns 0, or an exit code with a sentence. */
 int run_live_create(struct run_live *ret, const struct run_live_new *what, char **reterr_why);
 
@@ -111,6 +108,13 @@ bool run_live_reserve(struct run_live *live, off_t size);
 
 /* Frees that space. */
 void run_live_release(struct run_live *live);
+
+/* Returns the directory of the coordinator with that OrchestratorGuid, malloc'd; NULL unless it is
+ * among the runs of this host, and nobody else could have changed it. */
+char *run_live_find(const char *coordinator);
+
+/* Returns whether a process is executing the run in that directory. */
+bool run_live_is_in_use(const char *path);
 
 /* Notes in the manifest that the run has come to its end. */
 int run_live_end(struct run_live *live, int exit_code, char **reterr_why);

@@ -45,8 +45,16 @@ static const struct run_command commands[] = {
      "Stops the run in progress: it starts nothing new and returns its nodes to service.", REQUEST},
     {"pause", RUN_ASK, 0, run_cmd_ask, "pause CLUSTER [OPTION]...",
      "Pauses the run in progress: it starts no more nodes until `caucus continue`.", REQUEST},
-    {"continue", RUN_ASK, 0, run_cmd_ask, "continue CLUSTER [OPTION]...",
-     "Lets a paused run continue.", REQUEST},
+    {"continue", RUN_RUN, 0, run_cmd_continue, "continue CLUSTER [OPTION]...",
+     "Finishes the last run, whether it was paused, stopped or has failed, is waiting for a "
+     "window, "
+     "or has lost its coordinator. It uses the options and the plan of that run, shows them, and "
+     "asks. It never takes the lock from a coordinator that is alive.\n\nAn option of `caucus run` "
+     "replaces the stored one. The cluster stores no secret, and no option that names a program, "
+     "so "
+     "you may be asked to give those again.",
+     "those of `caucus run`; 0 also if a paused run continues, or if nothing remains; 1 also if a "
+     "coordinator does not answer; 4 also if there is no run."},
     {"recover", RUN_RECOVER, 0, run_cmd_run, "recover CLUSTER [OPTION]...",
      "Clears the lock of a run whose coordinator has died, and lists what that run left behind. "
      "Updates nothing. In Microsoft's Cluster-Aware Updating (CAU), this is ForceRecovery.",
@@ -152,6 +160,6 @@ int main(int argc, char **argv)
                 "sudo on %s did not accept the password; it was not tried again on any node",
                 session_sudo_refuser());
     }
-    bool is_run = streq(argv[0], "run") || streq(argv[0], "rollback");
+    bool is_run = streq(argv[0], "run") || streq(argv[0], "rollback") || streq(argv[0], "continue");
     return is_run && code <= CAU_EXIT_CANCELED ? code : CAU_EXIT_INPUT;
 }

@@ -59,6 +59,7 @@ static bool take(struct run_manifest *ret, const cJSON *json)
     ret->credential = credential != NULL ? xstrdup(credential) : NULL;
     ret->password_source = source != NULL ? xstrdup(source) : NULL;
     ret->kind = kind_of_backend(backend);
+    ret->core = (uint32_t)json_get_int(json, "core", 0);
     ret->ended = json_get(json, "exit") != NULL;
     ret->exit_code = (int)json_get_int(json, "exit", 0);
     return true;

@@ -13,6 +13,7 @@ struct run_manifest {
     char *password_source; /* see cau_password_later_source; or NULL */
     struct cau_guid run, orchestrator;
     enum cluster_kind kind;
+    uint32_t core; /* the version of the core that has written its journal; only read */
     bool ended;
     int exit_code; /* when ended */
 };

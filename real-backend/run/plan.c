@@ -13,11 +13,13 @@
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/history/approved.h"
 #include "real-backend/run/holder.h"
+#include "real-backend/run/liveness.h"
 #include "real-backend/run/marks/auto_rollback.h"
 #include "real-backend/run/nodes.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
+#include "real-backend/run/succession.h"
 
 #include <time.h>
 #include <unistd.h>
@@ -34,45 +36,63 @@ static bool will_update(const struct run_request *request)
     return request->command->which == RUN_RUN && !request->options.force_recovery;
 }
 
-/* Before the cluster is asked for anything. */
+static bool asks(const struct run_request *request)
+{
+    const struct cau_options *options = &request->options;
+    bool declined = cau_option_is_given(options, cau_option_find("confirm")) && !options->confirm;
+    return !options->force && !options->what_if && !declined;
+}
+
+bool run_can_confirm(const struct run_request *request)
+{
+    return request->options.force || request->options.what_if ||
+           (isatty(STDIN_FILENO) && isatty(STDERR_FILENO));
+}
+
 static int check_can_ask(const struct run_request *request)
 {
-    if (request->options.force || request->options.what_if ||
-        (isatty(STDIN_FILENO) && isatty(STDERR_FILENO))) {
+    if (run_can_confirm(request)) {
         return 0;
     }
     run_say(request, "cannot ask for confirmation without a terminal; use --force");
     return CAU_EXIT_USAGE;
 }
 
-/* What is asked when another coordinator has the lock, or had it last. */
-static void print_question_about_other(const struct run *run)
+int run_confirm(const struct run_request *request, const char *question)
+{
+    char line[64] = "";
+    int code = check_can_ask(request);
+    if (code != 0 || !asks(request)) {
+        return code;
+    }
+    fprintf(stderr, "%s [y/N] ", question);
+    fflush(stderr);
+    if (fgets(line, sizeof line, stdin) != NULL && (line[0] == 'y' || line[0] == 'Y')) {
+        return 0;
+    }
+    run_say(request, "canceled; nothing was changed");
+    return CAU_EXIT_REFUSED;
+}
+
+/* Returns the question for a lock that another coordinator has, or had last; malloc'd. */
+static char *format_question_about_other(const struct run *run)
 {
     char ago[RUN_AGO];
-    if (run->other_heard_at > 0 && !run->other_is_silent) {
+    if (run->other_heard_at > 0 && !run->other_is_dead) {
         fprintf(stderr,
                 "The other coordinator was last seen %s ago and may be alive. It would lose the "
                 "lock and stop.\n",
                 run_ago(run_now() - run->other_heard_at, ago));
     }
     if (run->plan.mode == CAU_MODE_RECOVER) {
-        fprintf(stderr, "Clear the lock of cluster %s%s? [y/N] ", run->names.cluster,
-                run->other_heard_at > 0 ? ", and end the run that holds it"
-                                        : ", which nobody holds now");
-    } else if (run->request->when_expired) {
-        fprintf(stderr,
-                "Wait until the lock of cluster %s has expired, then continue its run? [y/N] ",
-                run->names.cluster);
-    } else {
-        fprintf(stderr, "Take over the run of cluster %s? [y/N] ", run->names.cluster);
+        return xasprintf("Clear the lock of cluster %s%s?", run->names.cluster,
+                         run->other_heard_at > 0 ? ", and end the run that holds it"
+                                                 : ", which nobody holds now");
     }
-}
-
-static bool asks(const struct run *run)
-{
-    const struct cau_options *options = &run->request->options;
-    bool declined = cau_option_is_given(options, cau_option_find("confirm")) && !options->confirm;
-    return !options->force && !options->what_if && !declined;
+    return xasprintf(run->request->when_expired
+                         ? "Wait until the lock of cluster %s has expired, then continue its run?"
+                         : "Take over the run of cluster %s?",
+                     run->names.cluster);
 }
 
 static bool begins_update(const struct run *run)
@@ -82,34 +102,29 @@ static bool begins_update(const struct run *run)
 
 static int ask(struct run *run)
 {
-    char line[64] = "";
-    uint32_t excluded = 0;
-    if (!asks(run) || (begins_update(run) && !question_is_needed(run))) {
+    CAU_OWNED char *question = NULL;
+    uint32_t count = 0;
+    if (!asks(run->request) || (begins_update(run) && !question_is_needed(run))) {
         return 0;
     }
     for (uint32_t i = 0; i < run->plan.node_count; i++) {
-        excluded += run->plan.nodes[i].excluded;
+        count += !run->plan.nodes[i].excluded;
     }
     if (run->plan.mode == CAU_MODE_RECOVER || run->plan.takeover != CAU_TAKEOVER_REFUSE) {
-        print_question_about_other(run);
+        question = format_question_about_other(run);
     } else if (run->continues) {
-        fprintf(stderr, "Continue that run of cluster %s? [y/N] ", run->names.cluster);
+        question = xasprintf("Continue that run of cluster %s?", run->names.cluster);
     } else {
         if (begins_update(run)) {
             question_print(run);
         } else if (run->selection != NULL && !run->request->json) { /* dependencies may widen it */
             run_preview(run);
         }
-        fprintf(stderr, "%s %u node%s of cluster %s, restarting them if needed? [y/N] ",
-                run->plan.policy.rollback ? "Roll back" : "Update", run->plan.node_count - excluded,
-                run->plan.node_count - excluded == 1 ? "" : "s", run->names.cluster);
+        question = xasprintf("%s %u node%s of cluster %s, restarting them if needed?",
+                             run->plan.policy.rollback ? "Roll back" : "Update", count,
+                             count == 1 ? "" : "s", run->names.cluster);
     }
-    fflush(stderr);
-    if (fgets(line, sizeof line, stdin) != NULL && (line[0] == 'y' || line[0] == 'Y')) {
-        return 0;
-    }
-    run_say(run->request, "canceled; nothing was changed");
-    return CAU_EXIT_REFUSED;
+    return run_confirm(run->request, question);
 }
 
 /* ---- the plan ------------------------------------------------------------------------------- */
@@ -172,13 +187,6 @@ struct scenario *run_scenario(const struct real_answer *answer, const struct run
     return scenario;
 }
 
-/* Pacemaker runs the role on one node only, so an earlier coordinator of it is dead. */
-static bool takes_over(const struct run *run, const struct snapshot *snapshot)
-{
-    return run->request->take_over ||
-           (run->request->as_role != NULL && run_holder_is_role(snapshot));
-}
-
 /* Whoever wants a new run must hear that this is not one. */
 static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
 {
@@ -191,7 +199,8 @@ static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
     size_t size = 0;
     CAU_OWNED void *progress = wire_base64_read(snapshot->progress, &size);
     cau_calendar_say(NULL, 0, rest.began, began);
-    if (!cau_progress_fits(progress, size, run->scenario->node_count,
+    if (cau_progress_selection(progress, size) == 0 && /* of 0.8.0, which has no names */
+        !cau_progress_fits(progress, size, run->scenario->node_count,
                            scenario_nodes_digest(run->scenario))) {
         run_say(request,
                 "note: the run started on %s is not finished, but the cluster's nodes have changed "
@@ -199,10 +208,12 @@ static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
                 began);
         return false;
     }
-    run_say(request,
-            "note: the run started on %s is not finished, and is continued with the remaining "
-            "nodes; to start a new run instead, first use `caucus recover %s`",
-            began, request->cluster);
+    if (!request->same_options) {
+        run_say(request,
+                "note: the run started on %s is not finished, and is continued with the remaining "
+                "nodes; to start a new run instead, first use `caucus recover %s`",
+                began, request->cluster);
+    }
     return !request->options.what_if;
 }
 
@@ -219,7 +230,7 @@ static int discover(struct run *run, const struct real_answer *answer, const str
         cau_options_fit(&scenario->coordinators[0].options, scenario->node_count, &why) != 0) {
         return run_say_why(run->request, why, CAU_EXIT_USAGE);
     }
-    scenario->coordinators[0].takeover = takes_over(run, snapshot)    ? CAU_TAKEOVER_NOW
+    scenario->coordinators[0].takeover = run_takes_over(run->request, snapshot) ? CAU_TAKEOVER_NOW
                                          : run->request->when_expired ? CAU_TAKEOVER_EXPIRED
                                                                       : CAU_TAKEOVER_REFUSE;
     run->continues =
@@ -262,6 +273,8 @@ static int make_plan(struct run *run)
     }
     run->plan = run->made.plan;
     run->plan.max_updates_total = rows < ROWS_MAX ? (uint32_t)rows : ROWS_MAX;
+    run->plan.selection_digest = run->selection_digest;
+    run->plan.dead_stamp = run->request->dead_stamp;
     run->names = run->made.names;
     for (uint32_t i = 0; i < run->plan.node_count; i++) {
         run->made.nodes[i].coordinates =
@@ -315,8 +328,8 @@ static bool is_taken(const struct run *run, const struct snapshot *snapshot)
     const struct run_request *request = run->request;
     const struct cau_lock *lock = &snapshot->lock;
     cau_msec silent = run_now() - lock->stamp;
-    return will_update(request) && !takes_over(run, snapshot) && !request->when_expired &&
-           lock->phase != CAU_LOCK_FREE && silent < CAU_LOCK_EXPIRY_MS &&
+    return will_update(request) && !run_takes_over(run->request, snapshot) &&
+           !request->when_expired && lock->phase != CAU_LOCK_FREE && silent < CAU_LOCK_EXPIRY_MS &&
            silent > -CAU_LOCK_SKEW_MS;
 }
 
@@ -324,7 +337,7 @@ static void note_other(struct run *run, const struct snapshot *snapshot)
 {
     if (snapshot->lock.phase != CAU_LOCK_FREE) {
         run->other_heard_at = snapshot->lock.stamp;
-        run->other_is_silent = run_holder_is_silent(&snapshot->lock);
+        run->other_is_dead = run_find_liveness(snapshot) >= RUN_DEAD;
     }
 }
 
@@ -336,7 +349,10 @@ static int check_lock(const struct run *run, const struct snapshot *snapshot)
         run_say(run->request, "there is no run to take over: the cluster's lock is free");
         return CAU_EXIT_REFUSED;
     }
-    return is_taken(run, snapshot) ? run_holder_refuse(run->request, snapshot) : 0;
+    cau_msec dead_stamp = run->request->dead_stamp;
+    return is_taken(run, snapshot) || (dead_stamp != 0 && snapshot->lock.stamp != dead_stamp)
+               ? run_holder_refuse(run->request, snapshot)
+               : 0;
 }
 
 /* Somebody is about to read it, or to ask the role when it will end, and the whole run is still
@@ -345,19 +361,19 @@ static bool wants_forecast(const struct run *run)
 {
     const struct run_request *request = run->request;
     bool read = !request->json && !run->continues &&
-                (asks(run) || request->options.what_if || request->as_role != NULL);
+                (asks(run->request) || request->options.what_if || request->as_role != NULL);
     return !request->no_forecast && real_kinds[run->cluster.kind].is_cluster &&
            request->command->which == RUN_RUN && run->plan.mode != CAU_MODE_RECOVER &&
            !run->plan.policy.rollback && (read || cau_options_need_estimate(&request->options));
 }
 
-/* Options are not stored in the cluster, so a successor that omits one would drop its protection.
- */
+/* A successor that omits an option would drop its protection. */
 static void warn_of_other_options(const struct run *run, const struct snapshot *snapshot)
 {
     size_t size = 0;
     CAU_OWNED void *progress = wire_base64_read(snapshot->progress, &size);
-    if (run->continues && !cau_auto_rollback_is(&run->plan.policy) &&
+    if (run->continues && run->request->stored == NULL &&
+        !cau_auto_rollback_is(&run->plan.policy) &&
         cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
         run_say(
             run->request,
@@ -367,22 +383,10 @@ static void warn_of_other_options(const struct run *run, const struct snapshot *
 }
 
 /* This follows make_plan, because the arguments change as nodes are updated, and the policy's
- * digest must not. A run that waits for its window would skip the nodes that it has finished. */
+ * digest must not. */
 static int select_updates(struct run *run, const struct real_answer *answer)
 {
     const struct run_request *request = run->request;
-    size_t size = 0;
-    CAU_OWNED void *progress = wire_base64_read(answer->snapshot.progress, &size);
-    if (run->continues && run->plan.takeover == CAU_TAKEOVER_REFUSE && !run->plan.policy.rollback &&
-        selection_is_narrow(&request->options) &&
-        cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
-        run_say(
-            request,
-            "refused: the unfinished run has other options, so its finished nodes would not get "
-            "this selection; let it finish, or end it with `caucus recover %s`",
-            request->cluster);
-        return CAU_EXIT_REFUSED;
-    }
     int code = selection_resolve(&run->selected, request, &run->cluster, answer, run->continues);
     selection_apply(&run->scenario->options, &run->selected);
     selection_apply(&run->scenario->coordinators[0].options, &run->selected);
@@ -399,7 +403,7 @@ static int plan_from(struct run *run, const struct real_answer *answer, const st
     run_nodes_mark_roles(run->scenario, &answer->snapshot, told);
     ask_able(run, answer);
     code = run_phases(run, (run_phase *[]){make_plan, check_kinds, NULL});
-    code = code != 0 ? code : run_approve(run, &answer->snapshot);
+    code = code != 0 ? code : run_approve(run, answer);
     code = code != 0 ? code : select_updates(run, answer);
     if (code != 0) {
         return code;
@@ -416,7 +420,7 @@ static int plan_from(struct run *run, const struct real_answer *answer, const st
     if (run->forecast == NULL && wants_forecast(run)) {
         run_forecast(run, answer);
     }
-    if (begins_update(run) && asks(run)) {
+    if (begins_update(run) && asks(run->request)) {
         question_prepare(run, answer);
     }
     if (run->after != NULL) {
@@ -433,7 +437,8 @@ int run_plan(struct run *run)
     struct run_told *told = NULL;
     int code = run_reach(request, &run->cluster, &answer);
     code = code != 0 ? code : check_lock(run, &answer.snapshot);
-    if (code == 0 && will_update(request) && (code = saved_plan_follow(run, &answer)) == 0) {
+    if (code == 0 && will_update(request) && (code = run_follow_predecessor(run, &answer)) == 0) {
+        run->own_options = stored_options_describe(request); /* before a rollback adds its own */
         code = saved_plan_verify_configuration(run, &answer);
     }
     if (code == 0 && will_update(request)) {
@@ -444,15 +449,13 @@ int run_plan(struct run *run)
     }
     note_other(run, &answer.snapshot);
     if (will_update(request)) {
-        bool in_progress = answer.snapshot.lock.phase != CAU_LOCK_FREE &&
-                           (takes_over(run, &answer.snapshot) || request->when_expired);
+        bool in_progress =
+            answer.snapshot.lock.phase != CAU_LOCK_FREE &&
+            (run_takes_over(run->request, &answer.snapshot) || request->when_expired);
         code = preflight_check(run, &answer, in_progress, &told);
         run_read_past(run, &answer, told);
-    } else if (request->options.force_recovery) { /* its advice must keep a plan */
-        JSON_OWNED *options = past_fetch_options(request, &run->cluster, &answer, NULL);
-        if (json_get(options, "Plan") != NULL) {
-            run_read_past(run, &answer, NULL);
-        }
+    } else if (request->options.force_recovery) { /* for its advice */
+        run->past = past_fetch_options(request, &run->cluster, &answer, NULL, NULL);
     } else if (request->command->which == RUN_SCAN) {
         told = run_nodes_ask(&run->cluster, &answer.snapshot, NULL, NULL, NULL, RUN_ASK_MS);
     }

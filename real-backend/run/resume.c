@@ -114,8 +114,8 @@ static int open_directory(struct run *run)
         return 0;
     }
     run_say(request,
-            "--resume: there is no interrupted run%s%s on this host; to continue a run of "
-            "another host, use --take-over; " RUN_AFTER_STOP,
+            "--resume: there is no interrupted run%s%s on this host; `caucus continue` "
+            "finishes any other run",
             request->cluster != NULL ? " of " : "", wire_text(request->cluster));
     return CAU_EXIT_INPUT;
 }
@@ -137,8 +137,8 @@ static int read_scenario(struct run *run)
         xasprintf("%s/%s", run->live.path, hides ? RUN_LIVE_PRIVATE : "scenario.json");
     run->scenario = scenario_read_file(path, NULL, &why);
     if (run->scenario == NULL && hides) {
-        cau_replace(&why,
-                    xasprintf("%s; without the run's options, use --take-over", wire_text(why)));
+        cau_replace(&why, xasprintf("%s; without the run's options, use `caucus run --take-over`",
+                                    wire_text(why)));
     }
     return run->scenario != NULL ? 0 : run_say_why(run->request, why, CAU_EXIT_INPUT);
 }

@@ -2,6 +2,7 @@
  * be resumed. See live.h. */
 #include "core/cli/runs_home.h"
 #include "core/cli/talk.h"
+#include "core/driver/words.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "real-backend/coordinator/cluster.h"
@@ -9,7 +10,9 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <fnmatch.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -63,6 +66,37 @@ void run_live_warn(const char *path)
                 ", where the service does continue them",
                 why);
     }
+}
+
+char *run_live_find(const char *coordinator)
+{
+    CAU_OWNED char *home = cau_runs_home();
+    DIR *dir = home != NULL ? opendir(home) : NULL;
+    char *found = NULL;
+    for (const struct dirent *entry;
+         found == NULL && dir != NULL && (entry = readdir(dir)) != NULL;) {
+        CAU_AT_END(run_manifest_done) struct run_manifest manifest = {0};
+        CAU_OWNED char *path = xasprintf("%s/%s", home, entry->d_name), *why = NULL;
+        if (entry->d_name[0] != '.' && run_manifest_read(&manifest, path, &why) == 0 &&
+            streq(cau_word_guid(manifest.orchestrator, (char[37]){0}), coordinator)) {
+            run_live_check(path, CAU_TRUST_CALLER, &found, &why);
+        }
+    }
+    if (dir != NULL) {
+        closedir(dir);
+    }
+    return found;
+}
+
+bool run_live_is_in_use(const char *path)
+{
+    CAU_OWNED char *journal = xasprintf("%s/journal.ndjson", path);
+    int fd = open(journal, O_RDONLY | O_CLOEXEC);
+    bool is_free = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) == 0;
+    if (fd >= 0) {
+        close(fd);
+    }
+    return !is_free;
 }
 
 /* ---- which was cut short? ------------------------------------------------------------------- */

@@ -13,6 +13,7 @@
 #include "real-backend/run/history/wait.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/left_out.h"
+#include "real-backend/run/liveness.h"
 #include "real-backend/run/marks/marks.h"
 #include "real-backend/run/nodes.h"
 #include "real-backend/run/notice/notice.h"
@@ -29,19 +30,6 @@ static const char *const standby_words[] = {
     [CAU_STANDBY_OTHER] = "on standby, not by a run",
 };
 
-/* What the run's progress says of it. */
-struct run_now {
-    bool paused;
-    uint8_t stopping; /* enum cau_reason */
-};
-
-static struct run_now now_of(const struct snapshot *snapshot)
-{
-    size_t size = 0;
-    CAU_OWNED void *data = wire_base64_read(wire_text(snapshot->progress), &size);
-    return (struct run_now){cau_progress_paused(data, size), cau_progress_stopping(data, size)};
-}
-
 /* ---- the lock ------------------------------------------------------------------------------- */
 
 static void print_heard_of(const struct snapshot *snapshot)
@@ -50,8 +38,13 @@ static void print_heard_of(const struct snapshot *snapshot)
     char age[RUN_AGO];
     printf("Last seen %s ago, when that process renewed its lock%s\n",
            run_ago(run_now() - lock->stamp, age), run_lock_has_expired(lock) ? "; expired" : "");
-    if (run_lock_is_run(lock) && run_holder_is_silent(lock)) {
-        puts("          A live run reports at least every 5 minutes, so this one may be dead.");
+    static const char *const remarks[] = {
+        [RUN_ALIVE] = "That process is running on this machine.",
+        [RUN_DEAD] = "That process was on this machine, and has died.",
+        [RUN_SILENT] = "A live run reports at least every 5 minutes, so this one may be dead."};
+    const char *remark = run_lock_is_run(lock) ? remarks[run_find_liveness(snapshot)] : NULL;
+    if (remark != NULL) {
+        printf("          %s\n", remark);
     }
 }
 
@@ -59,9 +52,9 @@ static void print_heard_of(const struct snapshot *snapshot)
 static bool end_of(const struct snapshot *snapshot, const struct run_holder *holder,
                    struct run_end *ret)
 {
-    const struct run_now now = now_of(snapshot);
-    return run_lock_is_run(&snapshot->lock) && !now.paused && now.stopping == CAU_WHY_NONE &&
-           !run_holder_is_silent(&snapshot->lock) && run_end_of(&holder->ends, run_now(), ret);
+    const struct run_progress now = run_read_progress(snapshot);
+    return run_lock_is_run(&snapshot->lock) && !now.is_paused && now.stopping == CAU_WHY_NONE &&
+           run_find_liveness(snapshot) < RUN_DEAD && run_end_of(&holder->ends, run_now(), ret);
 }
 
 static void print_end(const struct snapshot *snapshot, const struct run_holder *holder)
@@ -101,12 +94,12 @@ static void print_lock(const struct snapshot *snapshot, const struct run_holder 
         return;
     }
     if (run_lock_is_run(lock)) {
-        const struct run_now now = now_of(snapshot);
+        const struct run_progress now = run_read_progress(snapshot);
         bool stops = now.stopping != CAU_WHY_NONE;
         printf("Run       %s%s%s\n", cau_word_guid(lock->run, guid),
-               stops        ? ", stopping: "
-               : now.paused ? ", paused: it starts no more nodes"
-                            : "",
+               stops           ? ", stopping: "
+               : now.is_paused ? ", paused: it starts no more nodes"
+                               : "",
                stops ? cau_sentence_reason(now.stopping) : "");
     } else {
         puts("Run       none; the lock was taken manually");
@@ -348,6 +341,11 @@ static void print_heading(const struct known *known)
            snapshot->observer.quorate ? "" : ", without quorum",
            snapshot->maintenance ? ", in maintenance mode" : "", snapshot->idle ? "" : busy);
     print_lock(snapshot, known->holder);
+    struct cau_rest rest;
+    if (run_is_set_aside(snapshot, &rest)) {
+        printf("Then      run %.8s continues, which has another selection\n",
+               cau_word_guid(rest.run, (char[37]){0}));
+    }
     continues_print(known->continues);
     print_last_run(known->last_result);
 }
@@ -474,7 +472,7 @@ static void print_json(const struct known *known)
     const struct run_holder *holder = known->holder;
     const struct snapshot *snapshot = &known->answer->snapshot;
     const struct cau_lock *lock = &snapshot->lock;
-    const struct run_now now = now_of(snapshot);
+    const struct run_progress now = run_read_progress(snapshot);
     bool running = run_lock_is_run(lock);
     char guid[37], when[32];
     CAU_TEXT(text);
@@ -482,7 +480,7 @@ static void print_json(const struct known *known)
     json_begin_object(&json, NULL);
     json_put_string(&json, "ClusterName", capture_name(known->answer));
     json_put_string(&json, "RunState", running ? "RunInProgress" : "RunNotInProgress");
-    json_put_bool(&json, "Paused", running && now.paused);
+    json_put_bool(&json, "Paused", running && now.is_paused);
     json_put_bool(&json, "Stopping", running && now.stopping != CAU_WHY_NONE);
     if (lock->phase != CAU_LOCK_FREE) {
         json_put_string(&json, "RunId", cau_word_guid(lock->run, guid));
@@ -491,6 +489,10 @@ static void print_json(const struct known *known)
         json_put_string(&json, "Phase", cau_word(&cau_words_lock_phase, lock->phase));
         json_put_string(&json, "LockTimestamp", cau_word_time(lock->stamp, when));
         run_holder_put(holder, &json);
+    }
+    if (running) {
+        static const char *const words[] = {"Unknown", "Alive", "Dead", "Silent"};
+        json_put_string(&json, "Coordinator", words[run_find_liveness(snapshot)]);
     }
     if (running && holder->since > 0) {
         json_put_string(&json, "RunStartTime", cau_word_time(holder->since, when));

@@ -2,12 +2,14 @@
 #include "scenarios/format/plan.h"
 
 #include "core/cli/calendar.h"
+#include "core/driver/redact.h"
 #include "scenarios/format/read.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 enum purpose { PURPOSE_RUN = 1, PURPOSE_ORCHESTRATOR };
 
@@ -109,6 +111,37 @@ static uint64_t digest(const struct cau_options *options)
     return hash_guard(hash, options);
 }
 
+/* Returns 32 bits of a hash, and never 0. */
+static uint32_t fold(uint64_t hash)
+{
+    return (uint32_t)(mix(hash) >> 32) | 1u;
+}
+
+uint32_t scenario_selection_digest(const struct cau_options *options)
+{
+    static const char *const names[] = {"rollback",        "nodes",    "exclude",
+                                        "cau_plugin_name", "security", "cve",
+                                        "advisory",        "package",  "exclude_package"};
+    uint64_t hash = SCENARIO_HASH;
+
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        hash = hash_option(hash, options, cau_option_find(names[i]));
+    }
+    for (uint32_t i = 0; i < options->plugin_argument_count; i++) {
+        const struct cau_table *table = &options->plugin_arguments[i];
+
+        for (const struct cau_pair *pair = table->pairs; pair < table->pairs + table->count;
+             pair++) {
+            bool selects = strcasecmp(pair->name, "LockWait") != 0 &&
+                           strcasecmp(pair->name, "NeedRestart") != 0 &&
+                           !cau_is_secret_name(pair->name);
+
+            hash = selects ? hash_text(hash_text(hash, pair->name), pair->value) : hash;
+        }
+    }
+    return fold(hash);
+}
+
 /* ---- nodes ------------------------------------------------------------------------------- */
 
 static int by_name(const void *a, const void *b)
@@ -131,6 +164,7 @@ static void plan_nodes(struct scenario_plan *ret, const struct cau_options *opti
 
         ret->node_names[i] = sorted[i] = node->name;
         scn_index_add(&index, node->name, i);
+        nodes[i].name_digest = fold(scenario_hash(SCENARIO_HASH, node->name));
         nodes[i].order = CAU_UNORDERED;
         nodes[i].turn_ms = options->turn_ms;
         nodes[i].conflict_groups = node->conflict_groups;

@@ -39,6 +39,9 @@ void scenario_plan_done(struct scenario_plan *plan);
 /* As its plans have it. */
 uint32_t scenario_nodes_digest(const struct scenario *scenario);
 
+/* Returns a digest of the options that choose updates and nodes, which is never 0 [SPEC 4.9]. */
+uint32_t scenario_selection_digest(const struct cau_options *options);
+
 /* Gives the plan the windows after that moment. Returns 0, or -EINVAL with a sentence: none comes.
  */
 int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *options, cau_msec after,

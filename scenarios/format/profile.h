@@ -15,6 +15,9 @@ int scenario_profile_read(const char *path, struct cau_options *options, char **
 int scenario_profile_parse(const char *text, size_t size, struct cau_options *options,
                            char **reterr_why);
 
+/* Makes `given` select the options that are not at their defaults. */
+void scenario_profile_mark_changed(struct cau_options *options);
+
 /* Writes the options that are `given` as a file of them; malloc'd. */
 char *scenario_profile_write(const struct cau_options *options);
 

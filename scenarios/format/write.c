@@ -576,6 +576,18 @@ static char *lay_out(struct cau_text *flat)
     return cau_text_take(&text);
 }
 
+void scenario_profile_mark_changed(struct cau_options *options)
+{
+    CAU_AT_END(cau_options_done) struct cau_options defaults;
+
+    cau_options_init(&defaults);
+    defaults.policy.max_failed_nodes = options->max_failed_nodes_given ? UINT32_MAX : 0;
+    defaults.policy.max_lost_nodes = options->max_lost_nodes_given ? UINT32_MAX : 0;
+    for (size_t i = 0; i < cau_option_count; i++) {
+        options->given.has[i] = !cau_option_equal(options, &defaults, &cau_option_table[i]);
+    }
+}
+
 char *scenario_profile_write(const struct cau_options *options)
 {
     struct out out = {.line = {.out = &out.text, .layout = JSON_SPACED}};

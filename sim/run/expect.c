@@ -85,15 +85,13 @@ char *sim_report_of(const struct sim_outcome *outcome, uint32_t coordinator, cha
     char *records = sim_all_records(outcome, coordinator), *report = NULL;
     const struct sim_outcome_coordinator *own = &outcome->coordinators[coordinator];
     bool what_if = (own->status.notes & CAU_NOTE_WHAT_IF) != 0;
-    bool rollback = outcome->plans->of[coordinator].plan.policy.rollback;
     const struct sim_service_log *log = &outcome->event_log.services;
     const struct cau_findings findings = {
         .status = &own->status,
         .ending = sim_ending_of(own),
         .has_closing_look = !outcome->by_rival,
         .failures = coordinator < log->bans_count ? &log->bans[coordinator] : NULL,
-        .cluster_name = outcome->event_log.scenario->cluster,
-        .command = rollback ? "caucus rollback CLUSTER" : NULL};
+        .cluster_name = outcome->event_log.scenario->cluster};
     char *services = what_if ? NULL : sim_outcome_text(outcome, 0, SIM_TEXT_SERVICES, NULL);
     int rc = cau_report_fold_findings(records, strlen(records), services, NULL, &findings, &report,
                                       reterr_why);

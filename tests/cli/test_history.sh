@@ -68,7 +68,7 @@ want "in one message" [ "$(wc -l <err)" -eq 1 ]
 echo '{"Cluster' >"$kept/$first/report.json"
 here 0 report show local "$first" --format json
 want "the report must be rebuilt, without what only the coordinator knew" [ "$(jq 'del(.ClusterResult.Items)' out)" = \
-    "$(jq '.ClusterResult |= del(.Observed, .ExitCode, .ClusterArgument, .Command, .AdviceOptions, .Items)' first/report.json)" ]
+    "$(jq '.ClusterResult |= del(.Observed, .ExitCode, .ClusterArgument, .Command, .CommandNote, .Items)' first/report.json)" ]
 mask_wording "s/$first/RUN/; s/${first%%-*}/RUN/"
 expect_wording err report.json
 cp first/report.json "$kept/$first/"

@@ -42,6 +42,7 @@ static const struct setting settings[] = {
     PLAN(mode, &cau_words_mode) PLAN(takeover, &cau_words_takeover) PLAN(plugin_count, NULL)
     PLAN(policy_digest, NULL) PLAN(nodes_digest, NULL) PLAN(votes_configured, NULL)
     PLAN(max_updates_per_node, NULL) PLAN(max_updates_total, NULL) PLAN(lock_expiry_ms, NULL)
+    PLAN(selection_digest, NULL) PLAN(dead_stamp, NULL) PLAN_NODE(name_digest)
     ROW("live", puppet.plan.plugins[0].live, 0, NULL)
     PLAN_NODE(turn_ms) PLAN_NODE(order) PLAN_NODE(site_order) PLAN_NODE(conflict_groups)
     PLAN_NODE(excluded) PLAN_NODE(coordinates)

@@ -26,7 +26,6 @@ caucus() {
 expect() {
     wanted=$1 pattern=$2 command=$3 code=0
     shift 3
-    export CAUCUS_SECRET1="$gate" # stands for the gate in the advice
     in_box "$command" local --backend local "$@" >"$said" 2>&1 || code=$?
     if [ "$code" != "$wanted" ] || ! grep -q -e "$pattern" "$said"; then
         echo "FAILED  $command $*: expected exit code $wanted and '$pattern', got $code"

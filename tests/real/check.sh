@@ -225,7 +225,7 @@ cmp "$work"/audit/*/records.ndjson "$work/one/run/records.ndjson"
 # No copy of the report is whole, so it is made again from the records, which hold neither the services' downtime nor
 # what only the coordinator knew (core/driver/report/findings.h).
 diff <(jq 'del(.ClusterResult.Services)' "$work"/audit/*/report.json) \
-    <(jq '.ClusterResult |= del(.Services, .Observed, .ExitCode, .ClusterArgument, .Command, .AdviceOptions, .Items)' "$work/one/run/report.json")
+    <(jq '.ClusterResult |= del(.Services, .Observed, .ExitCode, .ClusterArgument, .Command, .CommandNote, .Items)' "$work/one/run/report.json")
 grep -q 'report.json.*node2' "$work/said" || fail "the damage is not named: $(cat "$work/said")"
 
 at node3 'crm_attribute -N node3 -n standby -v on; crm_attribute -N node3 -n caucus-by -v earlier'

@@ -152,6 +152,31 @@ run_again() { # NAME WORD...: the same, with the directory that is there
     pid=$!
     started+=("$pid")
 }
+run_start_planned() { # NAME: makes a plan in $work/plan, and starts it as run_start does
+    "$caucus" plan testbed --profile "$work/bed/profile.json" --runs 10 --out "$work/plan" >"$work/plan.txt" 2>&1 ||
+        fail "no plan: $(cat "$work/plan.txt")"
+    mkdir -p "$work/$1/home"
+    XDG_STATE_HOME=$work/$1/home "$caucus" run --plan "$work/plan" --force --format json --out "$work/$1/run" \
+        >"$work/$1/records" 2>"$work/$1/talk" </dev/null &
+    pid=$!
+    started+=("$pid")
+}
+# follow_status NAME: on that machine, executes what `caucus status` advises, until all of `nodes` are updated. That may
+# take two commands.
+follow_status() {
+    local command count node behind
+    mkdir -p "$work/$1"
+    for count in 0 1 2; do
+        CAUCUS_RUNS=$work/$1/runs "$caucus" status testbed --details >"$work/status" 2>&1
+        behind=$(for node in "${nodes[@]}"; do grep -qE "^$node +online +Succeeded" "$work/status" || echo "$node"; done)
+        [ -n "$behind" ] || ! "$caucus" lock show testbed --quiet || { say "updated after $count commands" && return; }
+        # shellcheck disable=SC2016 # the advice's backquotes
+        command=$(sed -n 's/^Next .*`caucus \([^`]*\)`.*/\1/p' "$work/status" | head -n 1)
+        [ -n "$command" ] && [ $count -lt 2 ] || fail "not updated: $(cat "$work/$1/talk" "$work/status")"
+        # shellcheck disable=SC2086 # it has no quoted word
+        CAUCUS_RUNS=$work/$1/runs "$caucus" $command --force >>"$work/$1/talk" 2>&1 || :
+    done
+}
 run_wait() { # PID: its exit code in `code`
     code=0
     wait "$1" || code=$?

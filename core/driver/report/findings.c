@@ -138,5 +138,5 @@ void cau_findings_fold(cJSON *result, const struct cau_findings *findings, const
     }
     set_if_given(result, "ClusterArgument", findings->cluster_argument);
     set_if_given(result, "Command", findings->command);
-    set_if_given(result, "AdviceOptions", findings->options);
+    set_if_given(result, "CommandNote", findings->command_note);
 }

@@ -18,8 +18,8 @@
  *     "Interrupted": true               the coordinator died
  *     "DiskFull": true                  the coordinator's
  *     "PlanProblem": "..."              why a saved plan was not carried out in full
- *     "ClusterArgument": "root@n1", "Command": "caucus run root@n1"      for the advice
- *     "AdviceOptions": " --soak 10m"    the last update's; with this, Command has its options too
+ *     "ClusterArgument": "root@n1", "Command": "caucus continue root@n1"      for the advice
+ *     "CommandNote": ""                 the words after Command, on options that it lacks
  */
 #ifndef CAU_REPORT_FINDINGS_H
 #define CAU_REPORT_FINDINGS_H
@@ -39,7 +39,7 @@ struct cau_findings {
     const char *plan_problem;
     const char *cluster_name;               /* for a run without a result, which would have it */
     const char *cluster_argument, *command; /* quoted for the shell */
-    const char *options;
+    const char *command_note;
     const struct cau_items *mark_steps;
     const struct strv *locked_out;
     const struct cJSON *database_notes;  /* {NODE: [MESSAGE]} */

@@ -268,10 +268,8 @@ static bool add_stored_steps(struct cau_items *items, const struct cau_report *r
             id = streq(cau_item_rows[row].identifier, json_get_string(step, "Id", "")) ? row : id;
         }
         STRV nodes = cau_context_lines(step, "Nodes");
-        if (id != CAU_ADVICE_SET_SECRETS) { /* that follows from the others */
-            CAU_ADD(items, id, .nodes = &nodes, .is_worded = true,
-                    .detail = json_get_string(step, "Message", cJSON_GetStringValue(step)));
-        }
+        CAU_ADD(items, id, .nodes = &nodes, .is_worded = true,
+                .detail = json_get_string(step, "Message", cJSON_GetStringValue(step)));
     }
     return json_count(report->mark_steps) > 0;
 }
@@ -292,8 +290,6 @@ static bool add_simulated_mark_step(const struct item_sources *from)
         step = CAU_ADVICE_AFTER_ROLLBACK;
     }
     if (marks != 0) {
-        /* The next run is an update, also after a rollback. */
-        cau_items_set_commands(from->items, NULL, NULL, NULL);
         CAU_ADD(from->items, step, 0);
     }
     return marks != 0;
@@ -331,7 +327,6 @@ void items_add_steps(const struct item_sources *from)
     }
     if (report->interrupted) {
         CAU_ADD(items, CAU_ADVICE_RESUME, 0);
-        CAU_ADD(items, CAU_ADVICE_TAKE_OVER, .condition = "or, if that machine is lost, ");
         return;
     }
     if (report->disk_full) {

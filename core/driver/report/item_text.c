@@ -32,6 +32,10 @@ static char *find_value(const struct wording *w, const char *name)
         return w->form == CAU_FORM_SHORT ? cau_join_nodes(&item->nodes, items->context)
                                          : cau_join_names(&item->nodes, UINT32_MAX);
     }
+    if (streq(name, "unplanned")) {
+        return items->plan != NULL ? xasprintf("caucus plan %s --same-options", items->cluster)
+                                   : find_value(w, "run");
+    }
     if (streq(name, "list")) {
         return strv_join(&item->nodes, ", ");
     }
@@ -45,14 +49,10 @@ static char *find_value(const struct wording *w, const char *name)
                {"extra", item->extra, ""},
                {"condition", item->condition, ""},
                {"cluster", items->cluster, "CLUSTER"},
-               {"run", items->run, "caucus run CLUSTER"},
+               {"run", items->run, "caucus continue CLUSTER"},
                {"plan", items->plan, ""},
-               {"unplanned", items->run_without_plan != NULL ? items->run_without_plan : items->run,
-                "caucus run CLUSTER"},
-               {"options", items->options, ""},
-               {"same", items->options != NULL ? "" : NULL, " with the same options"},
-               {"verb", items->rollback ? "rollback" : NULL, "run"},
-               {"host", items->host, "the coordinator's machine"}};
+               {"same", items->same, ""},
+               {"omitted", items->omitted, ""}};
     size_t i = 0;
     while (!streq(name, all[i].name)) {
         i++;

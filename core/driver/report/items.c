@@ -61,17 +61,6 @@ static void merge_nodes(struct strv *nodes, const struct strv *more)
     }
 }
 
-static bool has_secret(const char *command)
-{
-    return command != NULL && strstr(command, "${" CAU_SECRET_VARIABLE) != NULL;
-}
-
-/* Does the step's command have the run's options, and do these hide a secret? */
-static bool needs_secret(const struct cau_items *items, enum cau_item_id id)
-{
-    return id >= CAU_ADVICE_TAKE_OVER && (has_secret(items->run) || has_secret(items->options));
-}
-
 void cau_items_add(struct cau_items *items, enum cau_item_id id, struct cau_item_values values)
 {
     struct cau_item item = {.id = id,
@@ -84,9 +73,6 @@ void cau_items_add(struct cau_items *items, enum cau_item_id id, struct cau_item
                             .is_worded = values.is_worded};
     add_names(&item.nodes, values.node, values.nodes);
     add_names(&item.services, values.service, values.services);
-    if (needs_secret(items, id)) {
-        CAU_ADD(items, CAU_ADVICE_SET_SECRETS, 0);
-    }
     for (size_t i = items->sealed; i < items->count; i++) {
         if (differ_only_in_nodes(&items->list[i], &item)) {
             merge_nodes(&items->list[i].nodes, &item.nodes);
@@ -103,11 +89,11 @@ void cau_items_add(struct cau_items *items, enum cau_item_id id, struct cau_item
 }
 
 void cau_items_set_commands(struct cau_items *items, const char *cluster, const char *run,
-                            const char *options)
+                            const char *same)
 {
     cau_replace(&items->cluster, copy_unless_empty(cluster));
     cau_replace(&items->run, copy_unless_empty(run));
-    cau_replace(&items->options, options != NULL ? xstrdup(options) : NULL);
+    cau_replace(&items->same, copy_unless_empty(same));
 }
 
 const struct cau_item *cau_items_find(const struct cau_items *items, enum cau_item_id id)
@@ -143,11 +129,11 @@ void cau_items_of_run(struct cau_items *ret, const struct cau_report *report,
 {
     const struct item_sources from = {ret, report, rollback != NULL ? rollback : report,
                                       cau_context_simulation(context)};
-    *ret = (struct cau_items){.context = context,
-                              .rollback = from.last->rollback,
-                              .is_patroni = json_get_bool(context, "Patroni")};
+    *ret = (struct cau_items){.context = context, .is_patroni = json_get_bool(context, "Patroni")};
+    const char *note = from.last->command_note;
+    bool lacks_options = note == NULL && from.last->command != NULL;
     cau_items_set_commands(ret, from.last->cluster_argument, from.last->command,
-                           from.last->options);
+                           lacks_options ? CAU_SAME_OPTIONS : note);
     items_add_events(&from);
     items_add_end_state(&from);
     items_add_steps(&from);
@@ -162,9 +148,8 @@ void cau_items_clear(struct cau_items *items)
     free(items->list);
     free(items->cluster);
     free(items->run);
-    free(items->options);
-    free(items->host);
+    free(items->same);
+    free(items->omitted);
     free(items->plan);
-    free(items->run_without_plan);
     *items = (struct cau_items){0};
 }

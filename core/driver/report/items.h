@@ -10,8 +10,8 @@
 #include "core/driver/report/context.h"
 #include "core/driver/report/model.h"
 
-/* With a number, the shell variable that stands for a value that may hold a secret. */
-#define CAU_SECRET_VARIABLE "CAUCUS_SECRET"
+/* Follows a command if the options of its run are not known. */
+#define CAU_SAME_OPTIONS " with the same options"
 
 /* The ids of steps are in the order in which it is safe to take them. */
 enum cau_item_id {
@@ -64,14 +64,12 @@ struct cau_items {
     size_t sealed;        /* so many items take no further nodes */
     const cJSON *context; /* borrowed; or NULL */
     /* For the commands of all steps. NULL gives the default in brackets. */
-    char *cluster;          /* the arguments that name the cluster [CLUSTER] */
-    char *run;              /* the command that repeats the run [caucus run CLUSTER] */
-    char *options;          /* its flags, each after a blank [the step asks for the same options] */
-    char *host;             /* of the coordinator [the coordinator's machine] */
-    bool rollback;          /* the run is one */
-    char *plan;             /* the short digest of the plan that `run` follows [it has none] */
-    char *run_without_plan; /* the command for newer versions than that plan has [`run`] */
-    bool is_patroni;        /* patroni.def words some items */
+    char *cluster;   /* the arguments that name the cluster [CLUSTER] */
+    char *run;       /* the command that does what remains [caucus continue CLUSTER] */
+    char *same;      /* follows `run`, if that needs options which are not stored [nothing] */
+    char *omitted;   /* the same for the commands that the role cannot run for the user */
+    char *plan;      /* the short digest of the plan that `run` follows [it has none] */
+    bool is_patroni; /* patroni.def words some items */
     /* All nodes; 0 if the run was not about updating them. */
     size_t node_count;
     size_t nodes_changed; /* of those: they have something that the run installed or rolled back */
@@ -102,7 +100,7 @@ void cau_items_add(struct cau_items *items, enum cau_item_id id, struct cau_item
 
 /* Sets the values for the commands of all steps. It comes before the first such step. */
 void cau_items_set_commands(struct cau_items *items, const char *cluster, const char *run,
-                            const char *options);
+                            const char *same);
 
 /* Returns the first item with this id, or NULL. */
 const struct cau_item *cau_items_find(const struct cau_items *items, enum cau_item_id id);

@@ -170,7 +170,9 @@ static void read_findings(struct cau_report *report, const cJSON *result)
     report->first_cause = find_first_cause(report, json_get_object(result, "FirstCause"));
     report->cluster_argument = json_get_string(result, "ClusterArgument", NULL);
     report->command = json_get_string(result, "Command", NULL);
-    report->options = json_get_string(result, "AdviceOptions", NULL);
+    /* Up to 0.8.0, "AdviceOptions" showed that the command has the run's options. */
+    report->command_note =
+        json_get_string(result, "CommandNote", json_get(result, "AdviceOptions") ? "" : NULL);
     report->plan_problem = json_get_string(result, "PlanProblem", NULL);
     report->interrupted = json_get_bool(result, "Interrupted");
     report->disk_full = json_get_bool(result, "DiskFull");

@@ -49,7 +49,7 @@ struct cau_report {
     uint32_t note_bits; /* enum cau_note */
     struct cau_standing standing;
     /* see findings.h; these strings may be NULL */
-    const char *cluster_argument, *command, *options, *plan_problem;
+    const char *cluster_argument, *command, *command_note, *plan_problem;
     const cJSON *mark_steps; /* "MarkSteps", or the strings of "MarkAdvice"; or NULL */
     bool interrupted, disk_full;
     const cJSON *risks; /* see risks.h; or NULL */

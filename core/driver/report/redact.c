@@ -129,10 +129,10 @@ char *cau_redact_value(const char *text, const char *secret)
 char *cau_redact_argument(const char *name, const char *value)
 {
     static const char *const shown[] = {
-        "Select",           "Severity",    "Advisory",   "Query",       "Exclude",
-        "Release",          "AllowRemove", "DeadSource", "NeedRestart", "Conffiles",
-        "LockWait",         "Id",          "Title",      "Timeout",     "Repositories",
-        "RemoveOldKernels", "Require"};
+        "Select",           "Severity",    "Advisory",       "Query",       "Exclude",
+        "Release",          "AllowRemove", "DeadSource",     "NeedRestart", "Conffiles",
+        "LockWait",         "Id",          "Title",          "Timeout",     "Repositories",
+        "RemoveOldKernels", "Require",     "AgreeToLicenses"};
     for (size_t i = 0; i < ARRAY_SIZE(shown); i++) {
         if (strcmp(name, shown[i]) == 0) {
             return cau_redact(value);

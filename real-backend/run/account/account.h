@@ -47,9 +47,10 @@ void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot
 void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *snapshot,
                          const struct marks *marks, const struct cau_options *options);
 
-/* Return the newest RUN_RESULT_FILE that the nodes have sent, or NULL. The second also returns NULL
- * while a run is under way. The caller deletes it. */
-cJSON *run_newest_result(const struct snapshot *snapshot, const struct run_told *told);
+/* Return the newest RUN_RESULT_FILE that the nodes have sent, or NULL; `run_id` may be NULL for any
+ * run. The second returns only that of a run that has ended. The caller deletes it. */
+cJSON *run_newest_result(const struct snapshot *snapshot, const struct run_told *told,
+                         const char *run_id);
 cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *told);
 
 /* Builds the items of the live cluster. Its cause is that of `last_result`, which may be NULL. */

@@ -5,6 +5,8 @@
 #include "real-backend/run/account/account.h"
 #include "real-backend/run/downtime/service_tracker.h"
 #include "real-backend/run/holder.h"
+#include "real-backend/run/live.h"
+#include "real-backend/run/liveness.h"
 
 #include <sys/param.h>
 
@@ -97,7 +99,8 @@ void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot
     }
 }
 
-cJSON *run_newest_result(const struct snapshot *snapshot, const struct run_told *told)
+cJSON *run_newest_result(const struct snapshot *snapshot, const struct run_told *told,
+                         const char *run_id)
 {
     cJSON *newest = NULL;
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
@@ -105,7 +108,8 @@ cJSON *run_newest_result(const struct snapshot *snapshot, const struct run_told 
             const struct wire_pair *file = &told[i].notes.list[k];
             cJSON *result = streq(file->name, RUN_RESULT_FILE) ? cJSON_Parse(file->value) : NULL;
             bool newer = strcmp(json_get_string(result, "Timestamp", ""),
-                                json_get_string(newest, "Timestamp", "")) > 0;
+                                json_get_string(newest, "Timestamp", "")) > 0 &&
+                         (run_id == NULL || streq(json_get_string(result, "RunId", NULL), run_id));
             cJSON_Delete(newer ? newest : result);
             newest = newer ? result : newest;
         }
@@ -115,8 +119,15 @@ cJSON *run_newest_result(const struct snapshot *snapshot, const struct run_told 
 
 cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *told)
 {
-    bool is_under_way = run_lock_is_run(&snapshot->lock) || run_rests(snapshot, NULL);
-    return is_under_way ? NULL : run_newest_result(snapshot, told);
+    struct cau_rest rest;
+    cJSON *result =
+        run_lock_is_run(&snapshot->lock) ? NULL : run_newest_result(snapshot, told, NULL);
+    if (run_rests(snapshot, &rest) &&
+        streq(json_get_string(result, "RunId", NULL), cau_word_guid(rest.run, (char[37]){0}))) {
+        cJSON_Delete(result);
+        return NULL;
+    }
+    return result;
 }
 
 void run_list_unfinished(struct strv *ret, const cJSON *last_result, const cJSON *past)
@@ -234,30 +245,25 @@ static void add_services(struct cau_standing *standing, const struct real_answer
 /* ---- what to do ---- */
 
 /* Any other run, and so any repair by Caucus, would be refused now. */
-static void advise_on_run(struct cau_items *items, const struct snapshot *snapshot,
-                          const cJSON *past)
+static void advise_on_run(struct cau_items *items, const struct snapshot *snapshot)
 {
-    size_t size = 0;
-    CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
-    RUN_HOLDER holder = run_holder_read(snapshot);
-    bool silent = run_holder_is_silent(&snapshot->lock);
-    bool is_known =
-        streq(json_get_string(past, "RunId", ""), cau_word_guid(snapshot->lock.run, (char[37]){0}));
-    const char *host = run_holder_host(&holder);
-    cau_items_set_commands(items, items->cluster, NULL,
-                           is_known ? json_get_string(past, "TakeOverOptions", NULL) : NULL);
-    items->rollback = cau_progress_is_rollback(progress, size);
-    items->host = host != NULL ? xstrdup(host) : NULL;
-    if (!silent && cau_progress_paused(progress, size)) {
-        CAU_ADD(items, CAU_ADVICE_CONTINUE, 0);
-    } else if (!holder.by_role) { /* the role continues its own runs */
-        CAU_ADD(items, CAU_ADVICE_RESUME,
-                .condition = silent ? NULL : "wait; if the coordinator has died, ");
+    enum run_liveness liveness = run_find_liveness(snapshot);
+    CAU_OWNED char *directory = run_live_find(cau_word_guid(snapshot->lock.owner, (char[37]){0}));
+    cau_replace(&items->run, xasprintf("caucus continue %s", items->cluster));
+    if (directory != NULL) { /* it has all options */
+        cau_replace(&items->same, NULL);
     }
-    if (silent) {
-        CAU_ADD(items, CAU_ADVICE_TAKE_OVER,
-                .condition = holder.by_role ? "if the role does not continue the run, "
-                                            : "or, if that machine is lost, ");
+    if (liveness < RUN_DEAD && run_read_progress(snapshot).is_paused) {
+        CAU_ADD(items, CAU_ADVICE_CONTINUE, 0);
+    } else if (run_holder_is_role(snapshot)) { /* it continues its own runs */
+        if (liveness == RUN_SILENT) {
+            CAU_ADD(items, CAU_ADVICE_RESUME,
+                    .condition = "if the role does not continue the run, ");
+        }
+    } else if (liveness != RUN_ALIVE) {
+        CAU_ADD(items, CAU_ADVICE_RESUME,
+                .condition =
+                    liveness == RUN_UNKNOWN ? "wait; if the coordinator has died, " : NULL);
     }
 }
 
@@ -306,26 +312,36 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
     patched_add_items(ret, past);
     add_owed_work(ret, snapshot);
 
-    run_set_advice_commands(ret, request, json_get_object(past, "Options"));
+    run_set_advice_commands(ret, request, past_last_options(past), false);
     if (running) {
         cau_items_add_urgent_steps(ret, &standing);
-        advise_on_run(ret, snapshot, past);
+        advise_on_run(ret, snapshot);
         return;
     }
     cau_items_add_repairs(ret, &standing);
-    JSON_OWNED *continues = continues_find(snapshot, told);
-    if (json_get_bool(continues, "NoWait")) {
-        CAU_ADD(ret, CAU_ADVICE_RUN_AGAIN, .condition = "in that window, ");
+    struct cau_rest rest;
+    if (run_rests(snapshot, &rest) && !past_is_unfinished_beside(past, rest.run)) {
+        JSON_OWNED *continues = continues_find(snapshot, told);
+        if (!json_get_bool(continues, "ByRole") && !rest.handed_over) {
+            cau_replace(&ret->run, xasprintf("caucus continue %s", ret->cluster));
+            CAU_ADD(ret, CAU_ADVICE_RESUME,
+                    .condition = json_get_bool(continues, "NoWait")
+                                     ? "in that window, "
+                                     : "if its coordinator is no longer waiting, ");
+        }
+        return;
     }
-    if (snapshot->lock.phase != CAU_LOCK_FREE || run_rests(snapshot, NULL)) {
-        return; /* a new run would be refused, or would continue the waiting one */
+    if (snapshot->lock.phase != CAU_LOCK_FREE) {
+        return; /* a new run would be refused */
     }
     marks_advise(ret, marks, request, past);
     failing_advise(ret, past, marks);
     STRV owing =
         cau_standing_nodes_with(&standing, CAU_CONDITION_SUSPENDED | CAU_CONDITION_RESTART_NEEDED);
     run_list_unfinished(&owing, last_result, past);
-    if (marks->count == 0 && (owing.count > 0 || standing.ban_count > 0)) {
+    bool is_unfinished =
+        cJSON_IsFalse(json_get(past, "Finished")) && json_count(json_get(past, "Former")) == 0;
+    if (marks->count == 0 && (owing.count > 0 || standing.ban_count > 0 || is_unfinished)) {
         CAU_ADD(ret, CAU_ADVICE_RUN_AGAIN,
                 .condition = cau_items_have_steps(ret) ? "after that, " : NULL);
     }

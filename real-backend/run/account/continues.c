@@ -20,6 +20,7 @@ void continues_store(cJSON *result, const struct run *run)
     json_set_string(continues, "Text",
                     cau_calendar_say(options->windows, options->window_count, at, text));
     json_set(continues, "NoWait", cJSON_CreateBool(run->request->no_wait));
+    json_set(continues, "ByRole", cJSON_CreateBool(run->request->as_role != NULL));
 }
 
 cJSON *continues_find(const struct snapshot *snapshot, const struct run_told *told)
@@ -28,10 +29,8 @@ cJSON *continues_find(const struct snapshot *snapshot, const struct run_told *to
     if (!run_rests(snapshot, &rest) || rest.handed_over) {
         return NULL;
     }
-    JSON_OWNED *result = run_newest_result(snapshot, told);
-    return streq(json_get_string(result, "RunId", NULL), cau_word_guid(rest.run, (char[37]){0}))
-               ? cJSON_DetachItemFromObjectCaseSensitive(result, "Continues")
-               : NULL;
+    JSON_OWNED *result = run_newest_result(snapshot, told, cau_word_guid(rest.run, (char[37]){0}));
+    return cJSON_DetachItemFromObjectCaseSensitive(result, "Continues");
 }
 
 void continues_print(const cJSON *continues)

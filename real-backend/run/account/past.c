@@ -4,18 +4,18 @@
 #include "core/driver/exit.h"
 #include "core/driver/report/json_tree.h"
 #include "core/driver/words.h"
-#include "real-backend/run/account/commands.h"
+#include "real-backend/coordinator/pins.h"
+#include "real-backend/run/account/account.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/notice/notice.h"
+#include "real-backend/run/stored_options.h"
 
 #include <sys/param.h>
 
 /* Every node stores every report, and their size grows with the cluster. Several are asked because
  * a node misses the runs during which it is down. */
 #define NODES_ASKED 5
-
-#define OPTIONS_FILE "advice-options.json"
 
 const cJSON *past_node(const cJSON *past, const char *node)
 {
@@ -112,12 +112,33 @@ static bool needs_details(const cJSON *past, const struct history *history, uint
 
 static void copy_options(cJSON *to, const cJSON *from)
 {
-    static const char *const keys[] = {"Options", "TakeOverOptions", "RunId"};
+    static const char *const keys[] = {"Options", "Rollback", "RunId", "Finished", "Stopped", "Timestamp"};
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         if (json_get(from, keys[i]) != NULL) {
             json_set(to, keys[i], cJSON_Duplicate(json_get(from, keys[i]), true));
         }
     }
+}
+
+static void convert_records(cJSON *past, void (*convert)(cJSON *record))
+{
+    JSON_FOR_EACH (member, past) {
+        if (cJSON_IsObject(member) &&
+            (streq(member->string, "Options") || streq(member->string, "Rollback"))) {
+            convert((cJSON *)member);
+        }
+    }
+}
+
+const cJSON *past_last_options(const cJSON *past)
+{
+    return json_get_object(past, json_get(past, "Rollback") != NULL ? "Rollback" : "Options");
+}
+
+bool past_is_unfinished_beside(const cJSON *past, struct cau_guid resting)
+{
+    return cJSON_IsFalse(json_get(past, "Finished")) &&
+           !streq(json_get_string(past, "RunId", ""), cau_word_guid(resting, (char[37]){0}));
 }
 
 static void on_options(void *ctx, const char *node, const struct wire_said *reply)
@@ -131,12 +152,14 @@ static void on_options(void *ctx, const char *node, const struct wire_said *repl
     *newest = newer ? file : *newest;
 }
 
-static void fetch_options(cJSON *past, struct history_source *source)
+static void fetch_options(cJSON *past, struct history_source *source, const char *run_id)
 {
     JSON_OWNED *newest = NULL;
-    const struct wire_request request = {.verb = WIRE_FETCH, .name = OPTIONS_FILE};
+    const struct wire_request request = {
+        .verb = WIRE_FETCH, .name = RUN_OPTIONS_FILE, .run = run_id};
     history_ask(source, &request, on_options, &newest);
     copy_options(past, newest);
+    convert_records(past, stored_options_complete);
     failing_blame(past, newest);
 }
 
@@ -166,11 +189,10 @@ static void fetch_plugins(cJSON *past, struct history_source *source)
     }
 }
 
-/* The caller frees its member `silent`. */
-static struct history_source choose_source(const struct run_request *request,
-                                           const struct real_cluster *cluster,
-                                           const struct real_answer *answer,
-                                           const struct run_told *told)
+struct history_source past_choose_source(const struct run_request *request,
+                                         const struct real_cluster *cluster,
+                                         const struct real_answer *answer,
+                                         const struct run_told *told)
 {
     const struct snapshot *snapshot = &answer->snapshot;
     struct history_source source = {
@@ -187,20 +209,21 @@ static struct history_source choose_source(const struct run_request *request,
 }
 
 cJSON *past_fetch_options(const struct run_request *request, const struct real_cluster *cluster,
-                          const struct real_answer *answer, const struct run_told *told)
+                          const struct real_answer *answer, const struct run_told *told,
+                          const char *run_id)
 {
-    struct history_source source = choose_source(request, cluster, answer, told);
-    JSON_OWNED *past = new_past(&answer->snapshot);
-    fetch_options(past, &source);
+    struct history_source source = past_choose_source(request, cluster, answer, told);
+    cJSON *past = new_past(&answer->snapshot);
+    fetch_options(past, &source, run_id);
     run_pairs_done(&source.silent);
-    return cJSON_DetachItemFromObjectCaseSensitive(past, "Options");
+    return past;
 }
 
 cJSON *past_gather(const struct run_request *request, const struct real_cluster *cluster,
                    const struct real_answer *answer, const struct run_told *told)
 {
     const struct snapshot *snapshot = &answer->snapshot;
-    struct history_source source = choose_source(request, cluster, answer, told);
+    struct history_source source = past_choose_source(request, cluster, answer, told);
     MARKS marks = {0};
     marks_parse(&marks, snapshot->marks);
     CAU_AT_END(history_done) struct history history = {0};
@@ -219,7 +242,7 @@ cJSON *past_gather(const struct run_request *request, const struct real_cluster 
         past_set_last_run(past, &run->result);
     }
     failing_find(past, snapshot, &marks, &request->options);
-    fetch_options(past, &source);
+    fetch_options(past, &source, NULL);
     fetch_plugins(past, &source);
     run_pairs_done(&source.silent);
     return past;
@@ -240,53 +263,26 @@ static bool needs_reports(const struct cau_options *options, const struct snapsh
     return needed;
 }
 
-static char *format_command(const struct run *run, bool has_own_options)
-{
-    const struct run_request *request = run->request;
-    const cJSON *stored = json_get(run->past, "Options");
-    CAU_OWNED char *cluster = run_cluster_argument(request);
-    if (has_own_options) {
-        return run_repeat_command(request);
-    }
-    if (!request->options.policy.rollback) {
-        return run_update_command(cluster, stored);
-    }
-    return run_rollback_command(
-        cluster, stored, (struct run_rollback_scope){.plugin = request->options.plugin_names[0]});
-}
-
 void run_read_past(struct run *run, const struct real_answer *answer, const struct run_told *told)
 {
     const struct run_request *request = run->request;
-    const struct cau_policy *policy = &request->options.policy;
-    /* Nobody has typed the options of a rollback that followed by itself or that `caucus run` has
-     * taken over, nor those of a plan that came from the nodes. */
-    bool has_own_options = policy->rollback
-                               ? streq(request->command->name, "rollback") && !policy->auto_rollback
-                               : request->plan.json == NULL || request->plan.dir != NULL;
-    has_own_options &= !request->options.force_recovery;
-    run->past = !has_own_options || needs_reports(&request->options, &answer->snapshot)
+    run->past = needs_reports(&request->options, &answer->snapshot)
                     ? past_gather(request, &run->cluster, answer, told)
                     : new_past(&answer->snapshot);
-    if (!policy->rollback && has_own_options) {
-        json_set(run->past, "Options", run_advice_options(request));
-    } else if (!policy->rollback) { /* a predecessor may have died before it stored its options */
-        cJSON *stored = cJSON_GetObjectItemCaseSensitive(run->past, "Options");
-        run_advice_set_plan(
-            cJSON_IsObject(stored) ? stored : json_set(run->past, "Options", cJSON_CreateObject()),
-            request);
-    }
-    CAU_OWNED char *command = format_command(run, has_own_options);
-    CAU_OWNED char *take_over = run_take_over_options(request);
-    json_set_string(run->past, "Command", command);
-    json_set_string(run->past, "TakeOverOptions", take_over);
+    cJSON_DeleteItemFromObjectCaseSensitive(run->past, "Rollback");
+    cJSON_DeleteItemFromObjectCaseSensitive(run->past, "Finished");
+    json_set(run->past, request->options.policy.rollback ? "Rollback" : "Options",
+             cJSON_Duplicate(run->own_options, true));
 }
 
 int run_save_past(struct run *run)
 {
-    if (run->past == NULL) { /* a recovery */
+    if (run->plan.mode == CAU_MODE_RECOVER) {
         return 0;
     }
+    cJSON *own = (cJSON *)past_last_options(run->past);
+    json_set_string(own, "Coordinator", cau_word_guid(run->plan.orchestrator, (char[37]){0}));
+    json_set_string(own, "Approved", real_texts_restriction(run->texts));
     char *why = NULL;
     CAU_OWNED char *text = json_print(run->past);
     int rc = run_live_write(&run->live, RUN_PAST_FILE, text, strlen(text), &why);
@@ -302,21 +298,42 @@ const cJSON *run_load_past(struct run *run)
     return run->past;
 }
 
-void run_upload_options(struct run *run)
+char *run_format_options(const struct run *run)
 {
-    const struct cau_status_run status = run_status(run);
-    if (!status.touched || status.rests_until != 0 || run_load_past(run) == NULL ||
-        json_get_bool(run->past, "Uploaded")) {
-        return;
-    }
-    json_set_string(run->past, "RunId", cau_word_guid(status.run, (char[37]){0}));
-    json_set(run->past, "Uploaded", cJSON_CreateTrue());
+    char id[37];
     JSON_OWNED *file = xcheck(cJSON_CreateObject());
-    json_set_string(file, "Timestamp", cau_word_time(run_now(), (char[32]){0}));
     copy_options(file, run->past);
+    convert_records(file, stored_options_share);
+    cau_word_guid(run_status(run).run, id);
+    if (past_last_options(file) != NULL) {
+        json_set_string((cJSON *)past_last_options(file), "RunId", id);
+    }
+    json_set_string(file, "RunId", id);
+    json_set_string(file, "Timestamp", cau_word_time(run_now(), (char[32]){0}));
+    json_set(
+        file, "Finished",
+        cJSON_CreateBool(run_verdict(run).status == CAU_STATUS_SUCCEEDED && !run->has_added_node));
     if (json_get(run->past, "Failing") != NULL) {
         json_set(file, "Failing", cJSON_Duplicate(json_get(run->past, "Failing"), true));
     }
-    CAU_OWNED char *text = json_print(file);
-    real_backend_save(run->backend, OPTIONS_FILE, text);
+    return json_print(file);
+}
+
+void run_upload_options(struct run *run)
+{
+    const struct cau_status_run status = run_status(run);
+    if (!status.touched || status.rests_until != 0 || run->plan.mode != CAU_MODE_RUN ||
+        run_load_past(run) == NULL || json_get_bool(run->past, "Uploaded")) {
+        return;
+    }
+    json_set(run->past, "Uploaded", cJSON_CreateTrue());
+    /* A resumed run has the list, unless its first process was a successor without one. */
+    bool has_list = run->has_approved_list ||
+                    (run->request->resume && real_texts_approved(run->texts, 0)->count > 0);
+    CAU_OWNED char *text = run_format_options(run),
+                   *approved = pins_write(run->texts, &run->names, false);
+    real_backend_save(run->backend, RUN_OPTIONS_FILE, text);
+    if (has_list && approved != NULL) {
+        real_backend_save(run->backend, RUN_APPROVED_FILE, approved);
+    }
 }

@@ -1,17 +1,17 @@
 /* What the stored runs say about the cluster today. It is derived anew each time, as JSON:
  *
- *     {"Options": see commands.h, "TakeOverOptions": " ...", "RunId": of those options,
- *      "Command": "caucus run ...",
+ *     {"Options": of the last update, "Rollback": of a later rollback, "RunId", "Finished",
  *      "Nodes": {"n1": {State, LastComplete, RunId, Started, Reason, Message,
  *                       LockedOut, RollbackFailed, Before, LastUpdate}},
  *      "Failing": [{Node, Service, Last, RunId, Plugin}],
  *      "Copies": [{Node, RunId, UpdateId, Package, Installed}], "Former": [UpdateId],
  *      "IdleRun": the last run was an update that got through without installing anything}
  *
- * Only a run has "Command", which repeats it. "Before" has a LastComplete for each run that
- * installed something, to which a rollback returns. "Copies" are the suspects that nodes without a
- * failure have; "Installed" counts all that their run installed there. "Former" has the former
- * suspects that the last run has withheld.
+ * The first two are records of stored_options.h. "RunId" is that of the last run, and "Finished"
+ * says that it has succeeded on all of the cluster's nodes. "Before" has a LastComplete for each
+ * run that installed something, to which a rollback returns. "Copies" are the suspects that nodes
+ * without a failure have; "Installed" counts all that their run installed there. "Former" has the
+ * former suspects that the last run has withheld.
  *
  * "Failing" has the services that keep failing on unmarked nodes, with the time of the last
  * failure. Its "RunId" is the update after which that began, or ""; "Plugin" is set if it can be
@@ -27,8 +27,10 @@
 #include "real-backend/run/command.h"
 #include "real-backend/run/nodes.h"
 
-#define RUN_PAST_FILE "past.json"
-#define PAST_IDLE_RUN "IdleRun"
+#define RUN_PAST_FILE     "past.json"
+#define RUN_OPTIONS_FILE  "advice-options.json" /* on the nodes: the first line above */
+#define RUN_APPROVED_FILE "approved.ndjson"     /* on the nodes: as in pins.h, without versions */
+#define PAST_IDLE_RUN     "IdleRun"
 
 struct cau_report;
 struct run;
@@ -40,9 +42,23 @@ struct run;
 cJSON *past_gather(const struct run_request *request, const struct real_cluster *cluster,
                    const struct real_answer *answer, const struct run_told *told);
 
-/* The same for only its member "Options". Returns NULL if no node has them. */
+/* The same for only the first line above, as that run has stored it; NULL means the last run. */
 cJSON *past_fetch_options(const struct run_request *request, const struct real_cluster *cluster,
-                          const struct real_answer *answer, const struct run_told *told);
+                          const struct real_answer *answer, const struct run_told *told,
+                          const char *run_id);
+
+/* Chooses the nodes that are asked. The caller frees the member `silent`. */
+struct history_source;
+struct history_source past_choose_source(const struct run_request *request,
+                                         const struct real_cluster *cluster,
+                                         const struct real_answer *answer,
+                                         const struct run_told *told);
+
+/* Returns the record of the last run, be it an update or a rollback; or NULL. */
+const cJSON *past_last_options(const cJSON *past);
+
+/* Returns whether a later run than the resting one has left work, which then comes first. */
+bool past_is_unfinished_beside(const cJSON *past, struct cau_guid resting);
 
 /* Sets PAST_IDLE_RUN. `past` may be NULL. */
 void past_set_last_run(cJSON *past, const struct cau_report *report);
@@ -56,6 +72,9 @@ int run_save_past(struct run *run);
 /* Stores the first line above on the nodes, once the run has the lock: it may die without a report.
  */
 void run_upload_options(struct run *run);
+
+/* Returns the text of RUN_OPTIONS_FILE, malloc'd. */
+char *run_format_options(const struct run *run);
 
 /* Returns run->past, which a resumed run reads from that file; NULL if there is none. */
 const cJSON *run_load_past(struct run *run);

@@ -49,6 +49,7 @@ bool question_is_needed(struct run *run)
     }
     if (real_texts_restriction(run->texts) == NULL) {
         real_texts_restrict(run->texts, sha256_hex("", 0, (char[SHA256_HEX_SIZE]){0}));
+        run->has_approved_list = true;
     }
     return false;
 }

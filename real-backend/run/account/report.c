@@ -49,12 +49,6 @@ static char *describe_plan_problem(const struct saved_plan *plan)
     return cau_text_take(&text);
 }
 
-/* Returns the command of a run that an earlier version began, without its options; malloc'd. */
-static char *format_bare_command(const struct run *run, const char *cluster)
-{
-    return xasprintf("caucus %s %s", run->plan.policy.rollback ? "rollback" : "run", cluster);
-}
-
 static void list_locked_out(struct strv *ret, const cJSON *past, const struct snapshot *snapshot)
 {
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
@@ -105,6 +99,10 @@ static void advise_on_marks(struct cau_items *advice, const struct run *run,
     cau_report_parse(&report, run->report);
     copies_add_report(past, &report, marks);
     past_set_last_run(past, &report);
+    if (past != NULL && run->plan.mode == CAU_MODE_RUN) {
+        json_set(past, "Finished",
+                 cJSON_CreateBool(streq(report.status, cau_word_status(CAU_STATUS_SUCCEEDED))));
+    }
     marks_advise(advice, marks, request, past);
 }
 
@@ -114,8 +112,8 @@ int run_write_report(struct run *run)
     const struct cau_status_run status = run_status(run);
     const struct snapshot *snapshot = real_backend_snapshot(run->backend);
     const struct marks *marks = real_backend_marks(run->backend);
-    const cJSON *past = run_load_past(run), *options = json_get_object(past, "Options");
-    CAU_ITEMS advice = {0};
+    const cJSON *past = run_load_past(run);
+    CAU_ITEMS advice = {0}, commands = {0};
     STRV replicated = {0}, locked_out = {0};
     CAU_STANDING failures = {0};
     if (snapshot != NULL) {
@@ -123,24 +121,23 @@ int run_write_report(struct run *run)
         list_locked_out(&locked_out, past, snapshot);
         run_add_bans(&failures, snapshot, real_backend_rules(run->backend));
     }
-    CAU_OWNED char *cluster = run_cluster_argument(&request);
-    CAU_OWNED char *bare_command = format_bare_command(run, cluster);
+    run_set_advice_commands(&commands, &request, past_last_options(past), false);
     CAU_OWNED char *problem = describe_plan_problem(&request.plan);
     const struct cau_findings findings = {.status = &status,
                                           .ending = ending_of(run),
                                           .has_closing_look = true,
                                           .disk_full = run->disk_full,
                                           .plan_problem = problem,
-                                          .cluster_argument = cluster,
-                                          .command = json_get_string(past, "Command", bare_command),
-                                          .options = json_get_string(options, "Run", NULL),
+                                          .cluster_argument = commands.cluster,
+                                          .command = commands.run,
+                                          .command_note = wire_text(commands.same),
                                           .mark_steps = &advice,
                                           .locked_out = &locked_out,
                                           .replicated = &replicated,
                                           .database_notes = run->database_notes,
                                           .failures = &failures};
     if (status.why == CAU_WHY_SERVICE_KEEPS_FAILING) { /* as `caucus status` has it */
-        cau_items_set_commands(&advice, cluster, NULL, NULL);
+        run_set_advice_commands(&advice, &request, json_get(past, "Options"), false);
         failing_add_items(&advice, past);
         failing_advise(&advice, past, marks);
     }

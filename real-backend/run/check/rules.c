@@ -180,20 +180,6 @@ static void clocks(struct check *check)
     }
 }
 
-/* Returns the options for the advice on marks: those of the check, unless that would leave the plan
- * of the last update. A run's own check keeps what the administrator has chosen for that run. */
-static cJSON *choose_advice_options(const struct check *check, const struct run_request *request)
-{
-    cJSON *stored = check->cluster != NULL && !check->quick
-                        ? past_fetch_options(request, check->cluster, check->answer, check->told)
-                        : NULL;
-    if (json_get(stored, "Plan") != NULL) {
-        return stored;
-    }
-    cJSON_Delete(stored);
-    return run_advice_options(request);
-}
-
 static void check_marks(struct check *check)
 {
     MARKS marks = {0};
@@ -204,12 +190,15 @@ static void check_marks(struct check *check)
     }
     struct run_request request = *check->request;
     request.cluster = check_cluster(check);
-    JSON_OWNED *options = marks.count > 0 ? choose_advice_options(check, &request) : NULL;
+    JSON_OWNED *past =
+        marks.count > 0 && check->cluster != NULL
+            ? past_fetch_options(&request, check->cluster, check->answer, check->told, NULL)
+            : NULL;
     for (uint32_t i = 0; i < marks.count; i++) {
         const struct mark *mark = &marks.list[i];
         CAU_OWNED char *description = mark_describe(&marks, mark);
-        CAU_OWNED char *advice = mark_advise(&marks, mark, &request, options);
-        CAU_OWNED char *command = mark_next_command(&marks, mark, &request, options);
+        CAU_OWNED char *advice = mark_advise(&marks, mark, &request, past);
+        CAU_OWNED char *command = mark_next_command(&marks, mark, &request, past);
         check_find(check, NULL, command, "%s %s. Next: %s; " MARKS_OVERRIDE, mark->node,
                    description, advice);
     }

@@ -5,8 +5,12 @@
 /* A cluster whose runs never restart for replaced files would otherwise owe a restart for good. */
 static bool ignores_replaced_files(const cJSON *past)
 {
-    return strcasestr(json_get_string(json_get(past, "Options"), "RollbackArguments", ""),
-                      "NeedRestart=false") != NULL;
+    const cJSON *record = json_get(past, "Options");
+    const cJSON *arguments =
+        json_first(json_get(json_get(record, "Profile"), "cau_plugin_arguments"));
+    return strcasecmp(json_get_string(arguments, "NeedRestart", ""), "false") == 0 ||
+           strcasestr(json_get_string(record, "RollbackArguments", ""), "NeedRestart=false") !=
+               NULL;
 }
 
 struct run_told *fleet_ask_versions(const struct real_cluster *cluster, struct snapshot *snapshot,

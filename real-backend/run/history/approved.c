@@ -5,10 +5,12 @@
 #include "core/util/decode.h"
 #include "core/util/file.h"
 #include "core/util/sha256.h"
+#include "real-backend/coordinator/pins.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "real-backend/protocol/approval.h"
+#include "real-backend/run/account/past.h"
 #include "real-backend/run/drive.h"
-#include "real-backend/run/holder.h"
+#include "real-backend/run/history/history.h"
 
 #define EXPECTED  "expected a report.json, the output of `caucus scan --format json`, or " LIST_FORM
 #define LIST_FORM "{\"caucus_approved\": 1, \"updates\": [...]}"
@@ -257,31 +259,70 @@ static char *approve_file(struct run *run)
     return approve_text(run, text, size);
 }
 
-int run_approve(struct run *run, const struct snapshot *snapshot)
+static void log_limit(const struct run_request *request, const char *digest)
+{
+    if (request->plan.json == NULL) { /* a plan has its own note */
+        run_say(request, "note: the run remains limited to its approved updates (SHA-256 %.12s)", digest);
+    }
+}
+
+static void on_approved(void *ctx, const char *node, const struct wire_said *reply)
+{
+    (void)node;
+    struct run *run = ctx;
+    if (reply->kind == WIRE_NOTE && !run->has_approved_list) {
+        run->has_approved_list = pins_read(run->texts, &run->names, wire_text(reply->text));
+    }
+}
+
+/* A run that repeats an earlier one stays within the updates that were approved for that. */
+static int approve_again(struct run *run, const struct real_answer *answer, const char *digest)
+{
+    const struct run_request *request = run->request;
+    struct history_source source = past_choose_source(request, &run->cluster, answer, NULL);
+    const struct wire_request fetch = {.verb = WIRE_FETCH,
+                                       .name = RUN_APPROVED_FILE,
+                                       .run = json_get_string(request->stored, "RunId", "")};
+    real_texts_restrict(run->texts, digest);
+    history_ask(&source, &fetch, on_approved, run);
+    run_pairs_done(&source.silent);
+    if (!run->has_approved_list && request->plan.json == NULL) {
+        run_say(request,
+                "refused: no node has the approved updates of that run; add --approved FILE");
+        return CAU_EXIT_REFUSED;
+    }
+    log_limit(request, digest);
+    return 0;
+}
+
+int run_approve(struct run *run, const struct real_answer *answer)
 {
     const char *path = run->request->approved;
     char *why = path != NULL ? approve_file(run) : NULL;
     if (why != NULL) {
         return run_say_why(run->request, why, CAU_EXIT_INPUT);
     }
-    RUN_HOLDER holder = run_holder_read(snapshot);
+    run->has_approved_list = path != NULL;
+    const char *repeated = json_get_string(run->request->stored, "Approved", NULL);
+    const char *earlier = run->earlier_approval;
+    if (!run->continues && path == NULL && repeated != NULL) {
+        return approve_again(run, answer, repeated);
+    }
     /* Rules describe what is safe today, so they replace any list but that of a saved plan. */
     bool replaces = approval_has_rules(real_texts_approved(run->texts, 0)) &&
                     run->request->plan.json == NULL && run->request->plan.missing == NULL;
-    if (!run->continues || *holder.approved == '\0' || replaces) {
+    if (!run->continues || earlier == NULL || replaces) {
         return 0;
     }
     if (path == NULL) {
-        run_say(run->request,
-                "note: the run remains limited to its approved updates (SHA-256 %.12s)",
-                holder.approved);
-    } else if (!streq(holder.approved, real_texts_restriction(run->texts))) {
+        log_limit(run->request, earlier);
+    } else if (!streq(earlier, real_texts_restriction(run->texts))) {
         run_say(run->request,
                 "%s: the unfinished run has other approved updates (SHA-256 %.12s); continue it "
                 "with that file or none",
-                path, holder.approved);
+                path, earlier);
         return CAU_EXIT_REFUSED;
     }
-    real_texts_restrict(run->texts, holder.approved);
+    real_texts_restrict(run->texts, earlier);
     return 0;
 }

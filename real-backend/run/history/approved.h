@@ -7,10 +7,10 @@
 #define RUN_APPROVED_H
 
 struct run;
-struct snapshot;
+struct real_answer;
 
 /* Loads request->approved into the run's texts, or adopts the restriction of the run that this one
- * continues. Returns 0, or an exit code after a message. */
-int run_approve(struct run *run, const struct snapshot *snapshot);
+ * continues or repeats. Returns 0, or an exit code after a message. */
+int run_approve(struct run *run, const struct real_answer *answer);
 
 #endif

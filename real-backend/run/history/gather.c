@@ -260,6 +260,7 @@ static void merge(struct history_run *run, const struct snapshot *snapshot)
                 strcmp(cau_word_guid(lock->run, holder), run->id) == 0;
     bool rests =
         run_rests(snapshot, &rest) && strcmp(cau_word_guid(rest.run, holder), run->id) == 0;
+    rests |= run_is_set_aside(snapshot, &rest) && streq(cau_word_guid(rest.run, holder), run->id);
     snprintf(run->start, sizeof run->start, "%s",
              *start != '\0' ? start : json_get_string(first, "Timestamp", ""));
     snprintf(run->duration, sizeof run->duration, "%s", ended ? run->result.duration : "");

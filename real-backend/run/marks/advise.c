@@ -290,7 +290,13 @@ static void advise_updates(const struct adviser *adviser, const struct mark *fir
 static void advise(struct adviser adviser, const struct mark *first, uint32_t count,
                    const struct run_request *request)
 {
-    run_set_advice_commands(adviser.items, request, adviser.options);
+    bool is_rolling_back =
+        json_get(adviser.past, "Rollback") != NULL && !json_get_bool(adviser.past, "Finished");
+    run_set_advice_commands(adviser.items, request, adviser.options, is_rolling_back);
+    if (is_rolling_back && json_get_bool(adviser.past, "Stopped")) {
+        CAU_ADD(adviser.items, CAU_ADVICE_FINISH_ROLLBACK, 0);
+        return;
+    }
     if (count == 0) {
         advise_on_former(&adviser);
         return;
@@ -317,20 +323,24 @@ void marks_advise(struct cau_items *items, const struct marks *marks,
 }
 
 char *mark_advise(const struct marks *marks, const struct mark *mark,
-                  const struct run_request *request, const cJSON *options)
+                  const struct run_request *request, const cJSON *past)
 {
     CAU_ITEMS items = {0};
-    advise((struct adviser){.marks = marks, .options = options, .items = &items}, mark, 1, request);
+    advise(
+        (struct adviser){
+            .marks = marks, .past = past, .options = json_get(past, "Options"), .items = &items},
+        mark, 1, request);
     STRV lines = cau_account_lines(&items, "Next");
     return strv_join(&lines, "; ");
 }
 
 char *mark_next_command(const struct marks *marks, const struct mark *mark,
-                        const struct run_request *request, const cJSON *options)
+                        const struct run_request *request, const cJSON *past)
 {
-    CAU_OWNED char *cluster = run_cluster_argument(request);
-    const char *plugin = find_undoing_plugin(&(struct adviser){.marks = marks}, mark);
-    return plugin != NULL ? run_rollback_command(cluster, options,
-                                                 (struct run_rollback_scope){.plugin = plugin})
-                          : run_update_command(cluster, options);
+    CAU_ITEMS items = {0};
+    const cJSON *options = json_get(past, "Options");
+    advise((struct adviser){.marks = marks, .past = past, .options = options, .items = &items},
+           mark, 1, request);
+    const struct cau_item *rollback = cau_items_find(&items, CAU_ADVICE_ROLL_BACK);
+    return xstrdup(rollback != NULL ? rollback->extra : items.run);
 }

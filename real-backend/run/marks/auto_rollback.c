@@ -56,7 +56,9 @@ static void make_request(const struct run *update, struct auto_rollback *rollbac
     request->backend = given->resume ? kind_words[manifest->kind].backend : given->backend;
     request->plan = (struct saved_plan){0};
     request->out = request->approved = request->resume_dir = NULL;
-    request->resume = request->take_over = request->when_expired = false;
+    request->resume = request->take_over = request->when_expired = request->same_options = false;
+    request->stored = NULL;
+    request->dead_stamp = 0;
     make_options(update, &request->options);
 }
 
@@ -100,10 +102,8 @@ void auto_rollback_free(struct auto_rollback *rollback)
 /* An earlier coordinator of the role has handed a rollback over, or has died in it. */
 static bool is_left_by_role(const struct snapshot *snapshot)
 {
-    size_t size = 0;
     struct cau_rest rest;
-    CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
-    return cau_progress_is_rollback(progress, size) &&
+    return run_read_progress(snapshot).is_rollback &&
            (run_holder_is_role(snapshot) || (run_rests(snapshot, &rest) && rest.handed_over));
 }
 

@@ -82,11 +82,10 @@ void marks_put(struct json_writer *json, const struct marks *marks);
 void marks_advise(struct cau_items *items, const struct marks *marks,
                   const struct run_request *request, const struct cJSON *past);
 
-/* For `caucus check`: the advice for one mark, and its first command; malloc'd. `options` is
- * described in account/commands.h. */
+/* For `caucus check`: the advice for one mark, and its first command; malloc'd. */
 char *mark_advise(const struct marks *marks, const struct mark *mark,
-                  const struct run_request *request, const cJSON *options);
+                  const struct run_request *request, const cJSON *past);
 char *mark_next_command(const struct marks *marks, const struct mark *mark,
-                        const struct run_request *request, const cJSON *options);
+                        const struct run_request *request, const cJSON *past);
 
 #endif

@@ -96,12 +96,8 @@ static bool is_on_command_line(const struct rollback *rollback, const char *opti
     if (rollback->continues && !streq(request->command->name, "rollback")) {
         return false;
     }
-    for (size_t i = 0; i < request->setting_count; i++) {
-        if (request->settings[i].option == cau_option_find(option)) {
-            return true;
-        }
-    }
-    return false;
+    return run_request_has_setting(request, option) ||
+           (request->selects_undo && streq(option, "cau_plugin_arguments"));
 }
 
 static int set_option(struct run *run, const char *name, struct cau_value value)
@@ -539,8 +535,9 @@ int run_apply_marks(struct run *run, const struct real_answer *answer)
         return only_failed ? include_marked(&rollback) : 0;
     }
     if (continues && rollback.marks.rollback == NULL) {
-        run_say(request, "the unfinished run is an update; continue it with `caucus run`, or end "
-                         "it with `caucus recover`");
+        run_say(request,
+                "the unfinished run is an update; continue it with `caucus continue`, or end "
+                "it with `caucus recover`");
         return CAU_EXIT_REFUSED;
     }
     int code = continues ? choose_unfinished(&rollback) : choose_run_and_nodes(&rollback);

@@ -502,7 +502,7 @@ static void post_end(struct run *run, int exit_code)
         run->notices->needs_somebody = true;
         post(run, NOTICE_ATTENTION, CAU_NO_NODE, why,
              xasprintf("the %s was interrupted; %s continues it", kind_of(run),
-                       run->request->as_role != NULL ? "the role" : "`caucus run --resume`"));
+                       run->request->as_role != NULL ? "the role" : "`caucus continue`"));
     } else if (exit_code != CAU_EXIT_RESTING && run->after != NULL) {
         run->notices->needs_somebody = true;
         char *text = xasprintf("the automatic rollback could not start (exit code %d): %s",

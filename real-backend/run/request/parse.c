@@ -71,6 +71,8 @@ static const struct cau_flag flags[] = {
      RUN_CHECK, AT(send_notice)},
     {"--for-plan", NULL, NULL, CAU_FLAG_TRUTH, RUN_CHECK, AT(for_plan)},
     {.what = "Continuing a run"},
+    {"--same-options", NULL, "start from the options of the cluster's last update", CAU_FLAG_TRUTH,
+     RUN_RUN, AT(same_options)},
     {"--resume", "[DIR]", "continue an interrupted run of this host: the latest, or the one in DIR",
      CAU_FLAG_CALL, RUN_RUN, .take = take_resume, .follows = is_resumed},
     {"--if-any", NULL, "with --resume: succeed when there is nothing to resume", CAU_FLAG_TRUTH,
@@ -81,7 +83,7 @@ static const struct cau_flag flags[] = {
      "like --take-over, but first wait until the lock has not been renewed for an hour",
      CAU_FLAG_TRUTH, RUN_RUN, AT(when_expired)},
     {"--no-wait", NULL,
-     "exit with 5 instead of waiting for a window; the next `caucus run` continues the run",
+     "exit with 5 instead of waiting for a window; `caucus continue` continues the run",
      CAU_FLAG_TRUTH, RUN_RUN, AT(no_wait)},
     {.what = "Self-updating"},
     {"--schedule", "RULE...",
@@ -199,6 +201,16 @@ static bool is_rollback(const struct run_request *request)
     return streq(request->command->name, "rollback");
 }
 
+bool run_request_has_setting(const struct run_request *request, const char *name)
+{
+    for (size_t i = 0; i < request->setting_count; i++) {
+        if (streq(request->settings[i].option->name, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool excludes_node(const struct run_request *request)
 {
     return request->options.suspend_node != NULL || request->options.resume_node != NULL;
@@ -290,7 +302,7 @@ static struct cau_command flags_of(const struct run_command *command)
                                 .exit_codes = command->exit_codes,
                                 .has_run_exit_codes = true,
                                 .print_flags = print_flags,
-                                .common = is_run ? "--plan --profile --resume" : NULL,
+                                .common = is_run ? "--plan --profile" : NULL,
                                 .print_more = is_run ? print_run_options : NULL,
                                 CAU_FLAGS(flags),
                                 .which = command->which,
@@ -432,7 +444,7 @@ static int check_flags(const struct run_request *request)
     const struct cau_option *force = cau_option_find("force");
     const struct cau_option *confirm = cau_option_find("confirm");
     const struct cau_option *credential = cau_option_find("credential");
-    bool other = request->profile != NULL || request->approved != NULL;
+    bool other = request->profile != NULL || request->approved != NULL || request->same_options;
     for (size_t i = 0; i < cau_option_count; i++) {
         const struct cau_option *option = &cau_option_table[i];
         bool harmless = option == force || option == confirm || option == credential;
@@ -518,10 +530,7 @@ static void warn_word(const struct run_request *request)
 static void warn_profile(const struct run_request *request)
 {
     struct stat about;
-    bool overridden = false;
-    for (size_t i = 0; i < request->setting_count; i++) {
-        overridden |= strcmp(request->settings[i].option->name, "cau_plugin_arguments") == 0;
-    }
+    bool overridden = run_request_has_setting(request, "cau_plugin_arguments");
     if (request->profile != NULL && !overridden && request->options.plugin_argument_count > 0 &&
         stat(request->profile, &about) == 0 && (about.st_mode & (S_IRGRP | S_IROTH)) != 0) {
         run_say(request,
@@ -601,6 +610,8 @@ static int start(void *into)
     }
     note_unused(request);
     request->options.policy.auto_rollback &= !request->options.policy.rollback;
+    request->selects_undo = request->options.policy.rollback &&
+                            run_request_has_setting(request, "cau_plugin_arguments");
     if (request->clusters.count < 2) { /* or else each cluster's own process does */
         warn_word(request);
     }
@@ -629,6 +640,7 @@ int run_command_main(const struct run_command *command, int argc, char **argv)
     saved_plan_clear(&request.plan);
     strv_clear(&request.clusters);
     free(request.skip);
+    cJSON_Delete(request.stored);
     return code;
 }
 
@@ -654,7 +666,18 @@ static void print_flags(const struct cau_command *command, bool whole)
                       "undo only these packages, and what their dependencies force");
         cau_flags_row(stdout, "--what-if", NULL, "list what would be restored, and change nothing");
         cau_flags_row(stdout, "--force", NULL, "do not ask for confirmation");
+        cau_flags_row(stdout, "--same-options", NULL,
+                      "use the gates, scripts and limits of the last update");
         cau_flags_row(stdout, "--take-over", NULL, "continue the rollback of a dead coordinator");
+        return;
+    }
+    if (streq(command->name, "continue")) {
+        puts("\nOptions:");
+        cau_flags_row(stdout, "--force", NULL, "do not ask for confirmation");
+        cau_flags_row(stdout, "--no-wait", NULL, "exit with 5 instead of waiting for a window");
+        cau_flags_row(stdout, "--take-over", NULL,
+                      "take the lock at once; you know that its coordinator is dead");
+        help_on_others(command, true);
         return;
     }
     putchar('\n');

@@ -366,14 +366,14 @@ static int stop(struct task *task)
         {ROLE_TARGET, "Stopped"}, {rests ? NULL : ROLE_DUE, "0"}, {0}};
     if (run_holder_is_role(&task->answer.snapshot)) {
         run_say(task->request, "the role is updating the cluster; `caucus stop` ends its run, and "
-                               "`caucus run --take-over` continues it if the role is dead");
+                               "`caucus continue` continues it if the role is dead");
         return CAU_EXIT_LOCKED;
     }
     int code = 0;
     if (rests) {
-        run_say(task->request,
-                "note: the role's run is not finished; `caucus run` continues it, as does the role "
-                "once it is enabled, and `caucus recover` drops it");
+        run_say(task->request, "note: the role's run is not finished; `caucus continue` continues "
+                               "it, as does the role "
+                               "once it is enabled, and `caucus recover` drops it");
         code = role_mark_begun(&task->role, &task->place);
     }
     code = code == 0 ? role_write(&task->place, "set", pairs) : code;

@@ -11,6 +11,7 @@
 #include "real-backend/run/saved_plan/paths.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/saved_plan/state.h"
+#include "real-backend/run/succession.h"
 #include "real-backend/run/trusted.h"
 #include "scenarios/format/profile.h"
 
@@ -44,14 +45,9 @@ static bool has_secrets(const struct cau_options *options)
  * "SharedProfile" has those that a successor may adopt from the nodes. */
 static void put_profiles(cJSON *facts, const struct cau_options *all, const char *key)
 {
-    CAU_AT_END(cau_options_done) struct cau_options options, defaults;
-    cau_options_init(&defaults);
+    CAU_AT_END(cau_options_done) struct cau_options options;
     cau_options_copy(&options, all);
-    for (size_t i = 0; i < cau_option_count; i++) {
-        options.given.has[i] = !cau_option_equal(all, &defaults, &cau_option_table[i]);
-    }
-    set_given(&options, "max_failed_nodes", all->max_failed_nodes_given);
-    set_given(&options, "max_lost_nodes", all->max_lost_nodes_given);
+    scenario_profile_mark_changed(&options);
     set_given(&options, "force", false);
     set_given(&options, "confirm", false);
     set_given(&options, "what_if", false);
@@ -74,9 +70,12 @@ int saved_plan_capture(struct run_request *request)
     struct cau_guid salt;
     int code = check_may_skip(request, true) ? 0 : CAU_EXIT_USAGE;
     if (code != 0 || (code = run_draw_guid(request, &salt)) != 0 ||
-        (code = run_reach(request, &cluster, &answer)) != 0) {
+        (code = run_reach(request, &cluster, &answer)) != 0 ||
+        (code = run_use_same_options(request, &cluster, &answer, STORED_TO_PLAN)) != 0) {
         return code;
     }
+    bool is_unfinished =
+        run_rests(&answer.snapshot, NULL) && !run_sets_aside(request, &answer.snapshot, false);
     CAU_OWNED char *address = xstrdup(request->cluster);
     char key[37], *why = plan_make_paths_absolute(&address, options);
     if (why != NULL) {
@@ -91,7 +90,8 @@ int saved_plan_capture(struct run_request *request)
     JSON_OWNED *facts = xcheck(cJSON_CreateObject());
     json_set_string(facts, "Cluster", capture_name(&answer));
     json_set_string(facts, "ReachedBy", address);
-    json_set(facts, "Unfinished", cJSON_CreateBool(run_rests(&answer.snapshot, NULL)));
+    json_set(facts, "Unfinished", cJSON_CreateBool(is_unfinished));
+    json_set_string(facts, "Skip", request->skip);
     put_profiles(facts, options, key);
     json_set(facts, "Configuration", plan_list_configuration(&answer, options, key));
     json_set(facts, "Placement", plan_list_placement(&answer.snapshot));

@@ -79,7 +79,7 @@ bool saved_plan_must_wind_up(const struct run *run, const struct real_answer *an
 static const char *find_drift(const struct run *run, const struct real_answer *answer,
                               char **ret_details)
 {
-    const struct saved_plan *plan = &run->request->plan;
+    struct saved_plan *plan = &run->request->plan;
     const struct cau_options *options = saved_plan_options(run);
     if (plan->missing != NULL) {
         *ret_details =
@@ -87,6 +87,16 @@ static const char *find_drift(const struct run *run, const struct real_answer *a
         return "the cluster cannot be compared with the run's plan";
     }
     *ret_details = plan_diff_configuration(plan->json, plan->key, answer, options);
+    if (*ret_details != NULL && run->request->same_options &&
+        plan_diff_is_about_nodes(*ret_details)) {
+        if (!plan->nodes_changed) {
+            run_say(run->request, "note: the plan's versions still apply, although its nodes have "
+                                  "changed (- planned, + now):");
+            fprintf(stderr, "%s\n", *ret_details + 1);
+        }
+        plan->nodes_changed = true;
+        cau_replace(ret_details, NULL);
+    }
     if (*ret_details != NULL) {
         return "the cluster differs from the plan (- planned, + now)";
     }
@@ -213,22 +223,6 @@ static char *check_postponed(const struct run *run, const struct real_answer *an
     return reason != NULL ? xasprintf("%s:%s", reason, details) : NULL;
 }
 
-static int request_stop(const struct run *run, const struct real_answer *answer)
-{
-    CAU_OWNED char *who = run_who();
-    const struct wire_request stop = {
-        .verb = WIRE_ASK, .name = cau_word(&cau_words_request, CAU_REQUEST_STOP), .text = who};
-    RUN_REPLY reply = {0};
-    int code = run_send(run->request, &run->cluster, answer->contact, stop, &reply);
-    if (code == 0 && reply.code != CAU_RC_OK) {
-        run_say(run->request,
-                "the run must stop, but the request could not be written (%s); try again",
-                cau_word(&cau_words_result, reply.code));
-        return CAU_EXIT_UNREACHABLE;
-    }
-    return code;
-}
-
 int saved_plan_verify_at_lock(struct run *run, const struct cau_lock *current)
 {
     struct saved_plan *plan = &run->request->plan;
@@ -249,7 +243,9 @@ int saved_plan_verify_at_lock(struct run *run, const struct cau_lock *current)
     } else {
         plan->stopped_for = check_postponed(run, &answer);
     }
-    return plan->stopped_for != NULL ? request_stop(run, &answer) : code;
+    return plan->stopped_for != NULL
+               ? run_send_request(run->request, &run->cluster, &answer, CAU_REQUEST_STOP)
+               : code;
 }
 
 void saved_plan_verify_at_end(struct run *run)

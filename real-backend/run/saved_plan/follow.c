@@ -2,13 +2,12 @@
  * saved_plan.h. */
 #include "core/driver/exit.h"
 #include "core/driver/plan_file.h"
+#include "core/driver/report/json_tree.h"
 #include "core/util/plain.h"
 #include "real-backend/coordinator/download.h"
 #include "real-backend/protocol/approval.h"
-#include "real-backend/run/holder.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
-#include "real-backend/run/trusted.h"
-#include "scenarios/format/profile.h"
+#include "real-backend/run/stored_options.h"
 
 #define FETCH_MS    10000
 #define FETCH_NODES 3 /* to ask for a plan whose digest was not stored */
@@ -61,7 +60,8 @@ int saved_plan_reload(struct run *run)
         why = xstrdup("cannot be used without " PLAN_KEY_FILE "; restore that file");
     }
     if (why != NULL) {
-        run_say(run->request, "%s/" PLAN_FILE ": %s, or use --take-over", run->live.path, why);
+        run_say(run->request, "%s/" PLAN_FILE ": %s, or use `caucus run --take-over`",
+                run->live.path, why);
         return CAU_EXIT_INPUT;
     }
     return 0;
@@ -95,17 +95,16 @@ static void on_reply(void *ctx, const struct wire_said *reply)
     }
 }
 
-static cJSON *fetch_plan(const struct run *run, const struct snapshot *snapshot, struct cau_guid id,
+static cJSON *fetch_plan(const struct run *run, const struct snapshot *snapshot, const char *run_id,
                          uint32_t limit, char **ret_key)
 {
     struct fetch fetch = {0};
-    char guid[37];
     uint32_t answers = 0;
     for (uint32_t i = 0;
          !can_compare(fetch.plan, fetch.key) && answers < limit && i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         struct wire_request request = {
-            .verb = WIRE_FETCH, .run = cau_word_guid(id, guid), .name = "plan."}; /* both files */
+            .verb = WIRE_FETCH, .run = run_id, .name = "plan."}; /* both files */
         CAU_OWNED char *why = NULL;
         download_prepare(&request, &fetch.cache);
         answers += node->facts.member && node->facts.kind == CAU_KIND_MEMBER &&
@@ -121,72 +120,55 @@ static cJSON *fetch_plan(const struct run *run, const struct snapshot *snapshot,
     return fetch.plan;
 }
 
-/* Replaces the options, except those that belong to this coordinator. A node must not choose what
- * the coordinator executes, so they are checked again. */
-static bool adopt_options(struct cau_options *options, const char *profile)
+/* Up to 0.8.0, the nodes had a planned run's options only in its plan. */
+static int adopt_options(struct run_request *request, const struct snapshot *snapshot)
 {
-    static const char *const own[] = {"force", "confirm", "credential", "notify"};
-    CAU_AT_END(cau_options_done) struct cau_options planned;
-    CAU_OWNED char *why = NULL;
-    cau_options_init(&planned);
-    if (profile == NULL || scenario_profile_parse(profile, strlen(profile), &planned, &why) != 0 ||
-        !run_options_are_inert(&planned) || planned.receiver_count > 0 ||
-        planned.credential != NULL) {
-        return false;
-    }
-    for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
-        const struct cau_option *option = cau_option_find(own[i]);
-        char buf[CAU_UNIT_MAX];
-        const struct cau_value value = cau_option_get(options, option, buf);
-        bool set =
-            cau_option_is_given(options, option) || !cau_option_equal(options, &planned, option);
-        if (set && cau_option_set(&planned, option, &value, &why) != 0) {
-            return false;
-        }
-    }
-    cau_options_done(options);
-    cau_options_copy(options, &planned);
-    return true;
-}
-
-int saved_plan_follow(struct run *run, const struct real_answer *answer)
-{
-    const struct snapshot *snapshot = &answer->snapshot;
-    struct run_request *request = run->request;
-    struct saved_plan *plan = &request->plan;
-    struct cau_rest rest = {.run = snapshot->lock.run};
-    bool rests = run_rests(snapshot, &rest);
-    if (request->options.what_if || request->options.policy.rollback ||
-        (!rests && !saved_plan_is_takeover(run, answer))) {
+    const cJSON *plan = request->plan.json;
+    JSON_OWNED *record = xcheck(cJSON_CreateObject());
+    cJSON *profile = cJSON_Parse(json_get_string(plan, "SharedProfile", NULL));
+    if (request->stored != NULL || profile == NULL) {
+        cJSON_Delete(profile);
         return 0;
     }
-    MARKS marks = {0};
-    marks_parse(&marks, snapshot->marks);
-    bool approved = marks.approved != NULL; /* as is every run with a plan */
-    uint32_t limit = marks.plan != NULL ? UINT32_MAX : FETCH_NODES;
+    json_set(record, "Profile", profile);
+    json_set_string(record, "Plan", plan_file_digest(plan));
+    stored_options_share(record);
+    request->plan.has_run_options = true;
+    return stored_options_apply(request, snapshot, record, STORED_TO_CONTINUE);
+}
+
+int saved_plan_follow(struct run *run, const struct real_answer *answer, const char *run_id,
+                      const char *digest, bool is_approved)
+{
+    struct run_request *request = run->request;
+    struct saved_plan *plan = &request->plan;
     CAU_OWNED char *key = NULL;
-    JSON_OWNED *stored = approved ? fetch_plan(run, snapshot, rest.run, limit, &key) : NULL;
+    JSON_OWNED *stored = is_approved ? fetch_plan(run, &answer->snapshot, run_id,
+                                                  digest != NULL ? UINT32_MAX : FETCH_NODES, &key)
+                                     : NULL;
     /* Earlier versions stored no digest, and a coordinator may die before it uploads its plan. */
-    const char *digest = marks.plan != NULL ? marks.plan : plan_file_digest(stored);
+    digest = digest != NULL ? digest : plan_file_digest(stored);
     if (plan->json != NULL) {
         plan->has_run_options = streq(digest, plan_file_digest(plan->json));
-        if (!plan->has_run_options && (*digest != '\0' || !approved)) {
+        if (!plan->has_run_options && (*digest != '\0' || !is_approved)) {
             run_say(request,
                     "refused: the cluster has an unfinished run that does not follow this plan; "
-                    "finish it, or end it with `caucus recover %s`",
-                    request->cluster);
+                    "`caucus continue %s` finishes it, and `caucus recover %s` ends it",
+                    request->cluster, request->cluster);
             return CAU_EXIT_REFUSED;
         }
     } else if (can_compare(stored, key) && streq(digest, plan_file_digest(stored))) {
-        plan->has_run_options =
-            adopt_options(&request->options, json_get_string(stored, "SharedProfile", NULL));
-        run_say(request, "note: the unfinished run follows the plan %.*s%s", PLAN_SHORT_DIGEST,
-                plan_file_digest(stored),
-                plan->has_run_options ? ", whose options and versions apply" : "");
+        run_say(request,
+                "note: the unfinished run follows the plan %.*s, and installs only its versions",
+                PLAN_SHORT_DIGEST, plan_file_digest(stored));
         plan->json = stored;
         plan->key = key;
+        plan->has_run_options =
+            request->stored != NULL && json_count(json_get(request->stored, "Omitted")) == 0;
+        plan->has_run_options |= request->same_options;
         stored = NULL;
         key = NULL;
+        return adopt_options(request, &answer->snapshot);
     } else if (*digest != '\0') {
         plan->missing = cau_plain_line(xstrdup(digest));
     }

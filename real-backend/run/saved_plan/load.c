@@ -15,6 +15,7 @@ static const char *find_conflict(const struct run_request *request, char buf[CAU
     }
     return request->profile != NULL                            ? "--profile"
            : request->approved != NULL                         ? "--approved"
+           : request->same_options                             ? "--same-options"
            : request->skip != NULL                             ? "--skip"
            : kind_of_backend(request->backend) == KIND_MACHINE ? "--backend local"
                                                                : NULL;

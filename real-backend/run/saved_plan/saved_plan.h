@@ -54,8 +54,10 @@ int saved_plan_keep(struct run *run);
 void saved_plan_upload(struct run *run);
 int saved_plan_reload(struct run *run);
 const char *saved_plan_digest(const struct run *run); /* or NULL */
-/* If the cluster has an unfinished run, adopts its plan and options, or refuses another plan. */
-int saved_plan_follow(struct run *run, const struct real_answer *answer);
+/* Adopts the plan of an unfinished run, or refuses another plan. `digest` is that of its plan, or
+ * NULL. A run with a plan always has approved updates. */
+int saved_plan_follow(struct run *run, const struct real_answer *answer, const char *run_id,
+                      const char *digest, bool is_approved);
 /* Approves the plan's updates, and pins them for external plug-ins, which get no approved list. */
 void saved_plan_approve(struct run *run);
 bool saved_plan_leaves_out_missing(const struct run *run);

@@ -340,6 +340,21 @@ char *plan_additions(const cJSON *planned, const cJSON *current)
     return list_differences(planned, current, false);
 }
 
+bool plan_diff_is_about_nodes(const char *diff)
+{
+    static const char *const consequences[] = {
+        "corosync nodelist.", "corosync quorum.expected_votes", "corosync quorum.two_node", NULL};
+    STRV lines = {0};
+    bool has_node = false, has_other = false;
+    strv_split(&lines, diff, "\n");
+    for (uint32_t i = 0; i < lines.count; i++) {
+        const char *line = lines.list[i] + strspn(lines.list[i], " +-");
+        has_node |= starts_with(line, "node ");
+        has_other |= !starts_with(line, "node ") && !has_prefix(line, consequences);
+    }
+    return has_node && !has_other;
+}
+
 char *plan_diff_configuration(const cJSON *plan, const char *key, const struct real_answer *answer,
                               const struct cau_options *options)
 {

@@ -40,4 +40,7 @@ char *plan_diff(const cJSON *planned, const cJSON *current);
 /* The same for the lines that only `current` has. */
 char *plan_additions(const cJSON *planned, const cJSON *current);
 
+/* Returns whether such a difference has only nodes that were added, removed or excluded. */
+bool plan_diff_is_about_nodes(const char *diff);
+
 #endif

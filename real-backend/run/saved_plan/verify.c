@@ -89,14 +89,15 @@ const char *saved_plan_check_placement(const struct run *run, const struct real_
     const cJSON *plan = run->request->plan.json;
     JSON_OWNED *placement = plan_list_placement(&answer->snapshot);
     CAU_OWNED char *diff = plan_diff(json_get(plan, "Placement"), placement);
-    if (diff == NULL) {
-        return NULL;
-    }
     bool required = json_count(json_get(plan, "RequirementArguments")) > 0;
-    run_say(run->request, "note: services have moved since the plan was made%s:",
-            required ? "; checking its requirements again" : ", so its forecast may be off");
-    fprintf(stderr, "%s\n", diff + 1);
-    return required ? check_requirements(run, scenario, ret_details) : NULL;
+    if (diff != NULL) {
+        run_say(run->request, "note: services have moved since the plan was made%s:",
+                required ? "; checking its requirements again" : ", so its forecast may be off");
+        fprintf(stderr, "%s\n", diff + 1);
+    }
+    return required && (diff != NULL || run->request->plan.nodes_changed)
+               ? check_requirements(run, scenario, ret_details)
+               : NULL;
 }
 
 static void postpone(struct run *run, const char *reason)

@@ -145,8 +145,15 @@ int plan_capture(struct plan *plan)
         return cau_say_why(PLAN_COMMAND, why, code);
     }
     STRV argv = make_command(plan, "caucus capture --for-plan", true);
+    if (plan->same_options) {
+        strv_add(&argv, "--same-options");
+    }
     sim_progress_say(&plan->progress, "reading the cluster, and scanning for updates");
-    return capture(plan, &argv, &plan->captured);
+    code = capture(plan, &argv, &plan->captured);
+    if (plan->skip.count == 0) {
+        strv_split(&plan->skip, json_get_string(plan->captured, "Skip", ""), ",");
+    }
+    return code;
 }
 
 int plan_capture_file(struct plan *plan)

@@ -125,9 +125,11 @@ static int load(struct plan *plan)
                     ? !question_is_example(question)
                     : starts_with(subject, "ssh://") || is_cluster_file(subject);
     plan->is_file = !live && scn_is_saved_configuration(subject);
-    if ((plan->approved != NULL || plan->leave_out_missing) && !live) {
+    if ((plan->approved != NULL || plan->leave_out_missing || plan->same_options) && !live) {
         return cau_usage_error(PLAN_COMMAND, "%s: needs a real cluster, but %s is a %s",
-                               plan->approved != NULL ? "--approved" : "--leave-out-missing",
+                               plan->approved != NULL ? "--approved"
+                               : plan->same_options   ? "--same-options"
+                                                      : "--leave-out-missing",
                                subject, plan->is_file ? "saved configuration" : "scenario");
     }
     if (plan->corosync != NULL && !plan->is_file) {
@@ -432,6 +434,8 @@ static const struct cau_flag flag_list[] = {
     {"--corosync-conf", "FILE", "with FILE: the cluster's corosync.conf [the one in the archive]",
      CAU_FLAG_TEXT, CAU_FLAG_AT(plan, corosync)},
     {"--skip", "RULE,...", "skip these rules of `caucus check`", CAU_FLAG_CALL, .take = add_skip},
+    {"--same-options", NULL, "start from the options of the cluster's last update", CAU_FLAG_TRUTH,
+     CAU_FLAG_AT(plan, same_options)},
     {"--leave-out-missing", NULL,
      "let the run leave out and report a planned version that is no longer available [the run is "
      "refused]",

@@ -297,10 +297,10 @@ static void output_failure_handling(struct output *out, const struct plan *plan)
     output_item(out, "If an update breaks a service, the run stops and marks that node. Later runs "
                      "keep its updates away from the other nodes.");
     output_item(out,
-                "`caucus stop %s` ends the run early, and returns the nodes to service. If the "
-                "machine that drives the run (the coordinator) dies, repeat its command on another "
-                "one with `--take-over`.",
-                cluster.data);
+                "`caucus stop %s` ends the run early, and returns the nodes to service. After "
+                "that or any other interruption, `caucus continue %s` finishes this plan from any "
+                "machine.",
+                cluster.data, cluster.data);
     if (policy->auto_rollback) {
         output_item(out, "If an update breaks a node, a rollback follows automatically, within the "
                          "run's window and the limits under \"The way back\" above. It reinstalls "

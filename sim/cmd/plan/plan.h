@@ -37,7 +37,7 @@ struct plan {
     struct strv skip;
     const char *approved, *corosync;
     uint32_t runs;
-    bool full_search, leave_out_missing;
+    bool full_search, leave_out_missing, same_options;
 
     struct sim_progress progress;
     cJSON *captured;       /* by `caucus capture --for-plan`; NULL for a scenario */

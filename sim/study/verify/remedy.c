@@ -168,7 +168,7 @@ static const char *advise(const struct scenario *scenario, const struct verify_r
     enum verify_cause cause = verify_kinds[kind].cause;
     if (cause == VERIFY_BY_COORDINATOR) {
         bool abandoned = result->status == CAU_STATUS_NONE || result->why == CAU_WHY_LOCK_LOST;
-        return abandoned ? "continue the run with `caucus run --take-over`" : NULL;
+        return abandoned ? "continue the run with `caucus continue`" : NULL;
     }
     if (result->harm == VERIFY_STALE) {
         return "an agent that gives a replica its promotion score only when it is in sync";

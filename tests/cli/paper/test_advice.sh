@@ -8,8 +8,7 @@ CAUCUS=$tmp/bin/caucus
 
 caucus() {
     case $* in
-    'run --resume') "$CAUCUS" "$@" ;;
-    run*) "$CAUCUS" "$@" --force --no-forecast ;;
+    run* | continue*) "$CAUCUS" "$@" --force --no-forecast ;;
     plan*) "$CAUCUS" "$@" --out "$tmp/new-plan" ;;
     *) "$CAUCUS" "$@" ;;
     esac
@@ -72,7 +71,7 @@ rm -r "$tmp/runs"
 stamp=$(grep -o 'name="caucus-lock" value="[^"]*' "$paper/cib" | grep -oE '\b[0-9]{13}\b')
 sed -i "/name=\"caucus-lock\"/s/$stamp/$((stamp - 600000))/" "$paper/cib"
 status
-followed TAKE_OVER "$tmp/out" 0
+followed RESUME "$tmp/out" 0
 cib_lacks 'name="standby" value="on"'
 
 echo "a run that loses the lock, and the node that it leaves in standby"
@@ -111,7 +110,7 @@ want "the report must be written" [ "$(jq -c '.ClusterResult | [.DiskFull, .Exit
 want "the reserve must be freed" [ "$(du -sk "$tmp/disk/run" | cut -f1)" -lt 4000 ]
 rm "$paper/installer"
 umount "$tmp/disk"
-sed -i "s/ --step//" "$tmp/log" # nobody would end the next pause
+sed -i 's/continue root@n1/& --step=false/' "$tmp/log" # nobody would end the next pause
 followed RUN_AGAIN "$tmp/log" 0
 expect_match "$paper/n3/installed" app=2
 want "the run's scenario must have its limits" [ "$(jq -s 'map(.coordinators[0].policy.max_failed_nodes) | all(. != 0)' \

@@ -1,5 +1,5 @@
 #!/bin/sh
-# An advised command carries the options of the update, but no secret; the role's runs name the role's command.
+# An advised command works with the stored options of the update, and names those that hold a secret.
 . tests/cli/paper_undo.sh
 . tests/cli/paper_role.sh
 
@@ -18,11 +18,10 @@ echo "a rollback gets the gate, but not the selection; the run after it gets bot
 offer 3 2
 breaks 3 n1
 night 1 --profile "$tmp/profile.json" --cau-plugin-arguments 'LockWait=5;Exclude=tls'
-printed '^Next  *.caucus rollback root@n1 --partial --profile [^ ]* .* LockWait=5. '
-printed '^Next  *[a-z].*`caucus run .*Exclude=tls'
-expect_wording "$tmp/out" -o '^Next  *[a-z][^`]*`caucus run'
+printed '^Next  *.caucus rollback root@n1 --partial --same-options. '
+expect_wording "$tmp/out" -o '^Next  *[a-z][^`]*`caucus continue'
 followed ROLL_BACK "$tmp/out" 0
-want "the rollback must advise the update's options" grep -q '^Next .*caucus run .*Exclude=tls' "$tmp/out.followed"
+expect_match "$tmp/out.followed" 'options of run.*gate'
 offer 4 2
 ends 0 status root@n1
 followed AFTER_ROLLBACK "$tmp/out" 0
@@ -35,23 +34,38 @@ breaks 4.1 n1
 night 1 --profile "$tmp/profile.json" --cau-plugin-arguments Exclude=tls --auto-rollback
 versions_are app 4
 not_printed '^Next .*caucus rollback'
-printed '^Next  *.caucus run .*Exclude=tls --auto-rollback`'
 printed "^Next  *$(advice_pattern AFTER_ROLLBACK)\$"
 
-echo "a secret is a variable, without which the command does not start"
+echo "a secret must be given again, unless a profile has it"
 cluster_with_undo 1
 offer 5 2
 touch "$paper/n1/offline"
 night 1 --cau-plugin-arguments 'Token=s3cret;Exclude=tls'
+expect_wording "$tmp/out" '^Next .*--cau-plugin-arguments'
+followed RUN_AGAIN "$tmp/out" 4
+(umask 077 && echo '{"cau_plugin_arguments": [{"Token": "s3cret", "Exclude": "tls"}]}' >"$tmp/secret.json")
+ends 1 continue root@n1 --force --profile "$tmp/secret.json"
+want "no file may have the secret" [ -z "$(grep -rl s3cret "$tmp/out" "$tmp/err" "$tmp/runs" "$paper/cib" "$paper/n1/var")" ]
 rm "$paper/n1/offline"
-printed "^Next  *$(advice_pattern SET_SECRETS)\$"
-want "no file may have the secret" [ -z "$(grep -rl s3cret "$tmp/out" "$tmp/runs" "$paper/cib" "$paper/n1/var")" ]
-(follow RUN_AGAIN "$tmp/out" 0) >/dev/null 2>&1 && fail "the command must need the variable"
-versions_are app 1
-export CAUCUS_SECRET1='Token=s3cret;Exclude=tls'
 followed RUN_AGAIN "$tmp/out" 0
 versions_are app 5
 versions_are tls 1
+
+echo "a rollback that was stopped is continued as one, with its selection"
+cluster_with_undo 2
+offer 2 2
+night 0
+: >"$paper/updated"
+echo "until [ -e $tmp/go ]; do sleep 0.1; done" >"$paper/installer"
+"$CAUCUS" rollback root@n1 --force --nodes n1,n2 --cau-plugin-name zypper --cau-plugin-arguments Query=tls >"$tmp/log" 2>&1 &
+coordinator=$!
+await [ -s "$paper/updated" ]
+ends 0 stop root@n1
+touch "$tmp/go"
+exits 3
+ends 0 continue root@n1 --force
+versions_are tls '1 1'
+versions_are app '2 2'
 
 echo "the role"
 cluster_with_undo 2
@@ -64,12 +78,13 @@ role run-now
 role_follow
 await logged '^Saved in'
 role_kill
-expect_log_wording '^Next .*`caucus role run-now local`'
+expect_log_wording '^Next .*`caucus continue local`'
+export CAUCUS_RUNS="$tmp/desk"
 ends 0 status root@n1
-expect_wording "$tmp/out" '^Next .*`caucus role run-now root@n1`'
-printed '^Next  *.caucus rollback root@n1 --partial --max-failed-nodes 0 .*--node-order n1 --node-order n2 --gate "'
-CAUCUS_SECRET1="command=$tmp/gate"
-followed ROLL_BACK "$tmp/out" 0
+expect_wording "$tmp/out" "^Next  *.caucus rollback root@n1 --partial --same-options. with the role's --gate"
+ends 0 rollback root@n1 --force --partial --same-options --gate "command=$tmp/gate"
 versions_are app '1 1'
+ends 0 continue root@n1 --force
+cib_has 'name="caucus-due" value="[1-9]'
 
 finish "$checks checks"

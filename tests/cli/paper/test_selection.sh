@@ -56,13 +56,13 @@ ends 0 run --resume "$tmp/killed"
 versions_are tls '3 3'
 versions_are app '1 1'
 
-echo "a run that waits for its window does not take over an urgent selection"
+echo "a run that waits for its window leaves an urgent selection to a separate run"
 release tls 4
 # shellcheck disable=SC2016 # for the gate's shell
 night 5 --exclude-package tls --turn-time 1m --not-now-limit 1s --no-wait --gate 'command=[ $CAUCUS_NODE = n1 ] || exit 75' \
     --window "daily $(date -u -d '-1 hour' +%H:%M)-$(date -u -d '+1 hour' +%H:%M) UTC"
-night 4 --package tls
-versions_are tls '3 3'
+night 0 --package tls
+versions_are tls '4 4'
 versions_are app '2 1'
 
 finish "selections hold in plans and between windows"

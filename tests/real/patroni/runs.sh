@@ -217,20 +217,35 @@ etcd_down() {
     expect_as_before
 }
 
-# The coordinator dies during the primary's turn. A second run is refused, and a takeover finishes the first.
+# The coordinator dies during the primary's turn. A second run is refused, and what status advises finishes the first.
 takeover() {
     run_start a
     until_true 600 "node1 is not drained" patroni_is node1 inactive
     kill -KILL "$pid"
     run_start b
     check_exit b 75
-    run_start c --take-over
-    check_exit c 0
-    expect_no_loss
-    check_report "$(report_of c)"
+    finish_by_advice
+    check_report "$(report_of a)"
     check_booted 2
+}
+
+# A planned run is stopped during a replica's turn.
+stopped() {
+    run_start_planned a
+    until_true 600 "no replica is updated" recorded a '"Status":"Installing"'
+    "$caucus" stop testbed
+    check_exit a 3
+    finish_by_advice
+}
+
+finish_by_advice() { # from another machine; the last run is then called a
+    follow_status c
+    expect_no_loss
+    expect_versions 2.0 2.0 2.0
     expect_as_before
     rm -rf "$work/a" && mv "$work/c" "$work/a"
+    mv "$work"/a/runs/* "$work/a/run"
+    cp "$work/a/run/records.ndjson" "$work/a/records"
 }
 
 case=$1

@@ -289,6 +289,77 @@ static void a_record_that_does_not_fit_is_not_taken_over(void)
     puppet_done(&p);
 }
 
+/* SPEC 4.7: the first node has left, and another has joined. */
+static void rows_are_matched_by_name(void)
+{
+    uint8_t record[1024];
+    puppet_default(&p, 3);
+    p.plan.nodes_digest = 5;
+    for (uint32_t i = 0; i < 3; i++) {
+        p.plan_nodes[i].name_digest = 10 + i;
+    }
+    puppet_init(&p);
+    for (uint32_t i = 0; i < 3; i++) {
+        cau_node_at(p.core, i)->restarts = 1 + i;
+    }
+    size_t size = cau_progress(p.core, record, sizeof record);
+    puppet_done(&p);
+    p.plan.nodes_digest = 6;
+    for (uint32_t i = 0; i < 3; i++) {
+        p.plan_nodes[i].name_digest = 11 + i;
+    }
+    puppet_init(&p);
+    CU_ASSERT_TRUE(cau_load_progress(p.core, record, size));
+    CU_ASSERT_EQUAL(cau_node_at(p.core, 0)->restarts, 2);
+    CU_ASSERT_EQUAL(cau_node_at(p.core, 1)->restarts, 3);
+    CU_ASSERT_EQUAL(cau_node_at(p.core, 2)->restarts, 0);
+    puppet_done(&p);
+}
+
+/* A record of version 2 lacks the last four bytes of its head and of each row. */
+static void version_2_is_read_for_the_same_nodes(void)
+{
+    uint8_t record[1024], old[1024];
+    puppet_default(&p, 3);
+    p.plan.nodes_digest = 5;
+    p.plan.selection_digest = 7;
+    p.plan_nodes[0].name_digest = 10;
+    puppet_init(&p);
+    cau_node_at(p.core, 2)->restarts = 4;
+    size_t size = cau_progress(p.core, record, sizeof record);
+    CU_ASSERT_EQUAL(cau_progress_selection(record, size), 7);
+    memcpy(old, record, HEAD_SIZE_V2);
+    old[VERSION_AT] = 2;
+    for (size_t i = 0; i < 3; i++) {
+        memcpy(old + cau_progress_row_offset(2, i), record + cau_progress_row_offset(3, i),
+               ROW_SIZE_V2);
+    }
+    size = cau_progress_row_offset(2, 3);
+    CU_ASSERT_EQUAL(cau_progress_selection(old, size), 0);
+    CU_ASSERT_TRUE(cau_load_progress(p.core, old, size));
+    CU_ASSERT_EQUAL(cau_node_at(p.core, 2)->restarts, 4);
+    p.core->plan.nodes_digest = 6;
+    CU_ASSERT_FALSE(cau_load_progress(p.core, old, size));
+    puppet_done(&p);
+}
+
+/* SPEC 4.9 */
+static void only_a_resting_record_may_follow_another(void)
+{
+    uint8_t both[2048];
+    puppet_default(&p, 3);
+    puppet_init(&p);
+    size_t size = cau_progress(p.core, both, sizeof both);
+    cau_progress(p.core, both + size, size);
+    CU_ASSERT_EQUAL(cau_progress_find_waiting(both, 2 * size), 2 * size);
+    CU_ASSERT_FALSE(cau_load_progress(p.core, both, 2 * size));
+    p.core->state = CAU_RUN_RESTING;
+    cau_progress(p.core, both + size, size);
+    CU_ASSERT_EQUAL(cau_progress_find_waiting(both, 2 * size), size);
+    CU_ASSERT_TRUE(cau_load_progress(p.core, both, 2 * size));
+    puppet_done(&p);
+}
+
 static bool is_taken_over(void)
 {
     uint8_t record[1024];
@@ -389,6 +460,9 @@ int main(void)
         {"head of a progress record", the_head_of_a_progress_record},
         {"flags of a node", flags_of_a_node_survive_a_take_over},
         {"a record that does not fit", a_record_that_does_not_fit_is_not_taken_over},
+        {"rows are matched by name", rows_are_matched_by_name},
+        {"version 2", version_2_is_read_for_the_same_nodes},
+        {"a waiting run's record", only_a_resting_record_may_follow_another},
         {"values out of range", a_record_with_a_value_out_of_range_is_damaged},
         {"impossible rows", a_record_with_an_impossible_row_is_damaged},
         {"changed rows", only_changed_rows_are_written_again},

@@ -251,7 +251,7 @@ static void progress_is_renewed_by_the_rows_that_changed(void)
 {
     enum { NODES = CAU_PROGRESS_ROWS + 2 };
     static struct cau_plan_node plan_nodes[NODES];
-    uint8_t kept[2048], anew[2048];
+    uint8_t kept[4096], anew[4096];
     struct cau_progress_renewed renewed = {0};
     const char *why;
     puppet_default(&p, 3);

@@ -183,8 +183,8 @@ static void restarted_before(void)
 #define MANY 3000u
 
 /* Places in the progress record: see progress_record.c. */
-#define HEAD 64u
-#define NODE 64u
+#define HEAD 68u
+#define NODE 68u
 
 struct crowd {
     struct cau_plan plan;

@@ -94,7 +94,7 @@ static void test_pins_follow_the_plugin(void)
     const struct wire_pair *pins;
     real_texts_pin(first, 0, "bios", "1");
     real_texts_pin(first, 1, "bios", "2\"");
-    CAU_OWNED char *file = pins_write(first, &before);
+    CAU_OWNED char *file = pins_write(first, &before, true);
     CU_ASSERT_FALSE(pins_read(second, &after, "{\"plugin\":\"fw\"}\n"));
     CU_ASSERT_FALSE(pins_read(second, &after, "{\"plug"));
     CU_ASSERT_TRUE(pins_read(second, &after, file));

@@ -131,17 +131,14 @@ static void test_refused(void)
                                                  "(reason: new kernel), last seen 10s ago",
                                                  who);
     CU_ASSERT_TRUE(said(sentence));
-    char *text = text_of(tmp, "err"), *resume = strstr(text, "caucus run --resume"),
-         *recover = strstr(text, "caucus recover");
-    CU_ASSERT_TRUE(resume != NULL && recover != NULL && resume < recover);
+    CU_ASSERT_TRUE(said("`caucus continue c1`"));
     CU_ASSERT_EQUAL(world->waits, 0); /* no run was begun to find out */
     CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
     CU_ASSERT_TRUE(printed(who));
     CU_ASSERT_TRUE(printed("Reason    new kernel"));
     hold_foreign(CAU_LOCK_HEARTBEAT_MS + 120000);
     CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
-    CU_ASSERT_TRUE(printed("`caucus run --resume` on its machine continues the run"));
-    free(text);
+    CU_ASSERT_TRUE(printed("Next      `caucus continue c1`"));
     free(sentence);
     free(who);
 }

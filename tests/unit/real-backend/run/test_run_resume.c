@@ -26,7 +26,7 @@ static void test_taken_over(void)
     before = text_of(dir, "journal.ndjson");
     CU_ASSERT_EQUAL(COMMAND("run", "--resume", dir, "--force"), CAU_EXIT_LOCKED);
     CU_ASSERT_TRUE(said("last seen"));
-    CU_ASSERT_TRUE(said("caucus status c1"));
+    CU_ASSERT_TRUE(said("caucus continue c1"));
     after = text_of(dir, "journal.ndjson");
     CU_ASSERT_STRING_EQUAL(before, after);
     world->lock = own; /* its own lock bars nobody */

@@ -1,0 +1,123 @@
+/* See succession.h. */
+#include "real-backend/run/succession.h"
+
+#include "core/cli/calendar.h"
+#include "core/driver/exit.h"
+#include "real-backend/run/account/commands.h"
+#include "real-backend/run/account/past.h"
+#include "real-backend/run/audit/selection.h"
+#include "real-backend/run/holder.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
+
+bool run_takes_over(const struct run_request *request, const struct snapshot *snapshot)
+{
+    return request->take_over || (request->as_role != NULL && run_holder_is_role(snapshot));
+}
+
+bool run_sets_aside(const struct run_request *request, const struct snapshot *snapshot,
+                    bool is_planned)
+{
+    const struct cau_options *options = &request->options;
+    CAU_AT_END(cau_options_done) struct cau_options defaults;
+    cau_options_init(&defaults);
+    struct run_progress rest = run_read_progress(snapshot);
+    uint32_t own = scenario_selection_digest(options);
+    if (rest.is_rollback || request->take_over || request->when_expired ||
+        request->as_role != NULL ||
+        (is_planned && request->plan.json == NULL && own == scenario_selection_digest(&defaults))) {
+        return false;
+    }
+    /* Up to 0.8.0, the progress has no selection. */
+    return rest.selection != 0 ? own != rest.selection
+                               : selection_is_narrow(options) || options->policy.rollback;
+}
+
+int run_use_same_options(struct run_request *request, const struct real_cluster *cluster,
+                         const struct real_answer *answer, enum stored_use use)
+{
+    if (!request->same_options || request->stored != NULL) {
+        return 0;
+    }
+    JSON_OWNED *past = past_fetch_options(request, cluster, answer, NULL, NULL);
+    const cJSON *record = json_get(past, "Options");
+    if (json_get(record, "Profile") == NULL) {
+        run_say(request, "refused: no node has the options of the last update; give them instead "
+                         "of --same-options");
+        return CAU_EXIT_REFUSED;
+    }
+    return stored_options_apply(request, &answer->snapshot, record, use);
+}
+
+static int set_aside(const struct run_request *request, struct snapshot *snapshot,
+                     const struct cau_rest *rest)
+{
+    CAU_OWNED char *cluster = run_cluster_argument(request);
+    char began[CAU_MOMENT_MAX];
+    if (run_is_set_aside(snapshot, NULL)) {
+        run_say(request,
+                "refused: two runs with other selections are unfinished; `caucus continue %s` "
+                "finishes the later one, and `caucus recover %s` ends it",
+                cluster, cluster);
+        return CAU_EXIT_REFUSED;
+    }
+    run_say(request,
+            "note: the run started on %s has another selection of updates or nodes; it keeps "
+            "waiting, and this is a separate run",
+            cau_calendar_say(NULL, 0, rest->began, began));
+    cau_replace(&snapshot->progress, xstrdup(""));
+    return 0;
+}
+
+/* A run that was set aside has its plan and approval only in its record. */
+static int follow_unfinished(struct run *run, const struct real_answer *answer, const char *id,
+                             const cJSON *record)
+{
+    struct run_request *request = run->request;
+    MARKS marks = {0};
+    marks_parse(&marks, answer->snapshot.marks);
+    record = json_get(record, "Profile") != NULL ? record : NULL;
+    const char *plan = marks.plan != NULL ? marks.plan : json_get_string(record, "Plan", NULL);
+    const char *approved =
+        marks.approved != NULL ? marks.approved : json_get_string(record, "Approved", NULL);
+    bool is_rollback = run_read_progress(&answer->snapshot).is_rollback;
+    /* Without a plan, a new `caucus run` continues with its own options, as the role does. */
+    bool wants_options = request->take_over || request->when_expired || plan != NULL;
+    run->earlier_approval = approved != NULL ? xstrdup(approved) : NULL;
+    if (request->options.what_if || (request->options.policy.rollback && !is_rollback)) {
+        return 0;
+    }
+    int code =
+        wants_options && request->stored == NULL && request->plan.json == NULL && record != NULL
+            ? stored_options_apply(request, &answer->snapshot, record, STORED_TO_CONTINUE)
+            : 0;
+    return code != 0 || is_rollback ? code
+                                    : saved_plan_follow(run, answer, id, plan, approved != NULL);
+}
+
+int run_follow_predecessor(struct run *run, struct real_answer *answer)
+{
+    struct run_request *request = run->request;
+    struct snapshot *snapshot = &answer->snapshot;
+    struct cau_rest rest = {.run = snapshot->lock.run};
+    char id[37];
+    int code =
+        run_use_same_options(request, &run->cluster, answer,
+                             request->options.policy.rollback ? STORED_TO_UNDO : STORED_TO_REPEAT);
+    bool rests = run_rests(snapshot, &rest);
+    const char *repeated = json_get_string(request->stored, "RunId", "");
+    cau_word_guid(rest.run, id);
+    run->selection_digest = scenario_selection_digest(&request->options);
+    if (code == 0 && (rests || saved_plan_is_takeover(run, answer))) {
+        JSON_OWNED *past = past_fetch_options(request, &run->cluster, answer, NULL, id);
+        const cJSON *record = past_last_options(past);
+        bool is_planned = json_get_string(record, "Plan", NULL) != NULL;
+        bool is_named = streq(repeated, id) && !request->options.policy.rollback;
+        if (!rests || is_named || !run_sets_aside(request, snapshot, is_planned)) {
+            run->selection_digest = run_read_progress(snapshot).selection;
+            return follow_unfinished(run, answer, id, record);
+        }
+        code = set_aside(request, snapshot, &rest);
+    }
+    const char *plan = json_get_string(request->stored, "Plan", NULL);
+    return code == 0 && plan != NULL ? saved_plan_follow(run, answer, repeated, plan, true) : code;
+}
