@@ -18,8 +18,7 @@
 
 /* ---- corosync-cmapctl: "KEY (TYPE) = VALUE", one a line ------------------------------------- */
 
-/* The value of a key, to be freed; NULL: it is not there. */
-static char *cmap_get(const char *text, const char *key)
+char *cmap_get(const char *text, const char *key)
 {
     const char *line;
     for (size_t length; text != NULL && next_line(&text, &line, &length);) {

@@ -55,4 +55,7 @@ struct json_writer capture_begin_row(struct cau_text *text);
 void capture_put_duration(struct json_writer *json, const char *key, cau_msec ms);
 void capture_put_nonzero_duration(struct json_writer *json, const char *key, cau_msec ms);
 
+/* Returns the value of a key in the output of corosync-cmapctl, malloc'd; or NULL. */
+char *cmap_get(const char *text, const char *key);
+
 #endif

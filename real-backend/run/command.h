@@ -155,8 +155,8 @@ int run_send(const struct run_request *request, const struct real_cluster *clust
 void run_say(const struct run_request *request, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 int run_say_why(const struct run_request *request, char *why, int code);
-/* The beginning of what these printed last. */
-const char *run_last_message(void);
+/* The first of their messages that were neither notes nor warnings: what explains a refusal. */
+extern struct cau_text run_errors;
 
 /* "USER@HOST", for whoever reads who it was; malloc'd. */
 char *run_who(void);

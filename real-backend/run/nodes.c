@@ -1,6 +1,8 @@
 /* See nodes.h. */
 #include "real-backend/run/nodes.h"
 
+#include "core/driver/report/json_tree.h"
+#include "real-backend/capture/scenario.h"
 #include "real-backend/coordinator/ask_each.h"
 #include "real-backend/coordinator/capabilities.h"
 #include "real-backend/coordinator/snapshot_xml.h"
@@ -216,6 +218,29 @@ bool run_takes_part(const struct snapshot_node *node, const struct cau_options *
     return !node->updating_suspended && node->other_patroni == NULL &&
            !strv_contains(&excluded, node->name) &&
            (only.count == 0 || strv_contains(&only, node->name));
+}
+
+cJSON *run_list_not_covered(const struct real_answer *answer)
+{
+    cJSON *list = xcheck(cJSON_CreateObject());
+    cJSON *hosts = json_set(list, "Hosts", cJSON_CreateArray());
+    CAU_TEXT(text);
+    for (uint32_t i = 0; i < answer->snapshot.node_count; i++) {
+        const struct snapshot_node *node = &answer->snapshot.nodes[i];
+        if (node->facts.kind != CAU_KIND_MEMBER || node->other_patroni != NULL) {
+            json_append(hosts, cJSON_CreateString(node->name));
+            cau_text_item(&text, ", ", "%s (%s)", node->name,
+                          node->other_patroni ? "another cluster's Patroni"
+                                              : "remote or guest node");
+        }
+    }
+    CAU_OWNED char *server = cmap_get(answer->quorum, "quorum.device.net.host");
+    if (server != NULL) {
+        json_append(hosts, cJSON_CreateString(server));
+        cau_text_item(&text, ", ", "%s (quorum device)", server);
+    }
+    json_set_string(list, "Message", text.size > 0 ? text.data : NULL);
+    return list;
 }
 
 char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *told,

@@ -56,6 +56,10 @@ char *run_nodes_describe_links(const struct run_told *told, const struct snapsho
 /* Is it neither excluded by these options nor left out of all runs? */
 bool run_takes_part(const struct snapshot_node *node, const struct cau_options *options);
 
+/* Returns the hosts that no run updates as {Hosts, Message}; the caller deletes it. Those with
+ * another cluster's Patroni are known only after the nodes have been asked. */
+struct cJSON *run_list_not_covered(const struct real_answer *answer);
+
 /* The plug-in of the package manager that the nodes of this run have, malloc'd; NULL with a
  * sentence if they have different ones. `told` may be NULL. */
 char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *told,

@@ -286,25 +286,29 @@ static int make_plan(struct run *run)
     return code != 0 ? code : run_draw_guid(run->request, &run->plan.orchestrator);
 }
 
-/* Remote and guest nodes are named, with the option that leaves them alone. */
+/* Refuses a run that includes remote or guest nodes. A scan leaves them out by itself. */
 static int check_kinds(struct run *run)
 {
     CAU_TEXT(names);
-    uint32_t count = 0;
+    bool is_scan = run->request->command->which == RUN_SCAN;
     for (uint32_t i = 0; i < run->plan.node_count; i++) {
         if (run->scenario->nodes[i].kind != CAU_KIND_MEMBER && !run->plan.nodes[i].excluded) {
             cau_text_item(&names, ",", "%s", run->names.nodes[i]);
-            count++;
+            run->made.nodes[i].excluded = is_scan;
         }
     }
-    if (count == 0 || run->plan.mode == CAU_MODE_RECOVER) {
+    if (names.size == 0 || run->plan.mode == CAU_MODE_RECOVER) {
         return 0;
     }
-    run_say(
-        run->request, "%s %s, which Caucus cannot update; use `--exclude %s` to update the others",
-        names.data,
-        count == 1 ? "is a Pacemaker Remote or guest node" : "are Pacemaker Remote or guest nodes",
-        names.data);
+    if (is_scan) {
+        run_say(run->request, "note: remote and guest nodes are not covered: %s", names.data);
+        return 0;
+    }
+    run_say(run->request,
+            "no run updates Pacemaker Remote or guest nodes. Add `--exclude %s`, or exclude each "
+            "for good with `caucus run %s --suspend-node NAME`. To update one by hand, see \"A "
+            "Pacemaker Remote node\" in the manual's DISTRIBUTIONS.md",
+            names.data, run->request->cluster);
     return CAU_EXIT_REFUSED;
 }
 

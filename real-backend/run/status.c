@@ -17,6 +17,7 @@
 #include "real-backend/run/marks/marks.h"
 #include "real-backend/run/nodes.h"
 #include "real-backend/run/notice/notice.h"
+#include "real-backend/run/role/role.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
@@ -143,6 +144,8 @@ struct known {
     const cJSON *past;
     const cJSON *continues;          /* see continues_find */
     const struct run_told *versions; /* NULL without --versions */
+    const char *refusal;             /* see role_find_refusal */
+    const cJSON *not_covered;        /* see run_list_not_covered */
 };
 
 static struct shown shown_of(const struct known *known, uint32_t index)
@@ -348,6 +351,12 @@ static void print_heading(const struct known *known)
     }
     continues_print(known->continues);
     print_last_run(known->last_result);
+    if (known->refusal != NULL) {
+        printf("Refused   the role's latest run could not start: %s\n", known->refusal);
+    }
+    if (json_count(json_get(known->not_covered, "Hosts")) > 0) {
+        printf("By hand   no run updates %s\n", json_get_string(known->not_covered, "Message", ""));
+    }
 }
 
 /* Was the last update stopped, with no update under suspicion? */
@@ -509,6 +518,9 @@ static void print_json(const struct known *known)
     JSON_OWNED *items = cau_items_to_json(known->items);
     CAU_OWNED char *printed = xcheck(cJSON_PrintUnformatted(items));
     json_put_raw(&json, "Items", "%s", printed);
+    cau_replace(&printed, json_print(known->not_covered));
+    json_put_raw(&json, "NotCovered", "%s", printed);
+    json_put_string(&json, "RoleRefusal", known->refusal);
     marks_put(&json, known->marks);
     copies_put(&json, known->past, known->marks);
     fleet_put_failures(&json, known->marks, known->past);
@@ -572,8 +584,11 @@ int run_cmd_status(struct run_request *request)
                 request->versions ? fleet_ask_versions(&cluster, &answer.snapshot, told, past)
                                   : NULL;
             JSON_OWNED *continues = continues_find(&answer.snapshot, told);
-            const struct known known = {&answer, &holder, told,      &marks,  &items,
-                                        last,    past,    continues, versions};
+            JSON_OWNED *newest = run_newest_result(&answer.snapshot, told);
+            CAU_OWNED char *refusal = role_find_refusal(&answer.snapshot, newest);
+            JSON_OWNED *hosts = run_list_not_covered(&answer);
+            const struct known known = {&answer, &holder,   told,     &marks,  &items, last,
+                                        past,    continues, versions, refusal, hosts};
             if (request->json) {
                 print_json(&known);
             } else if (cau_last_screen_is_available() && !request->details &&

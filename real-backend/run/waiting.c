@@ -161,5 +161,5 @@ int run_waiting_cancel(const struct run_request *request, const struct real_clus
         return code;
     }
     *ret_any = true;
-    return role_mark_ended(&place, CAU_EXIT_CANCELED);
+    return role_mark_ended(&place, CAU_EXIT_CANCELED, "");
 }

@@ -3,7 +3,7 @@
  * A child process collects the facts of each cluster. The parent judges them together, because one
  * cluster may know what a version on another one lacks. The facts of a cluster are JSON:
  *
- *     {ClusterName, StoredRuns, HistorySince, Incomplete,
+ *     {ClusterName, StoredRuns, HistorySince, Incomplete, NotCovered,
  *      Nodes: [{Node, Plugin, Release, Error, Caveats, RestartReason, OldKernel,
  *               Packages: [ROW], Evidence: [ROW],
  *               Changes: [{PackageName, PreviousVersion, Version, ..., Restarted, Rollback}]}]}

@@ -91,13 +91,12 @@ static cJSON *describe_node(const struct snapshot_node *node, const struct run_t
     add_notes(facts, reply);
     json_set_string(facts, "RestartReason", find_restart_reason(node, reply));
     json_set(facts, "OldKernel", cJSON_CreateBool(reply->old_kernel != NULL));
-    json_set_string(
-        facts, "Error",
-        node->facts.kind != CAU_KIND_MEMBER ? "Caucus does not update remote and guest nodes"
-        : !node->facts.member               ? "it is not in the cluster's membership"
-        : reply->failure != NULL            ? reply->failure
-        : json_first(json_get(facts, "Packages")) == NULL ? "it did not list its packages"
-                                                          : NULL);
+    bool is_empty = json_first(json_get(facts, "Packages")) == NULL;
+    json_set_string(facts, "Error",
+                    !node->facts.member      ? "it is not in the cluster's membership"
+                    : reply->failure != NULL ? reply->failure
+                    : is_empty               ? "it did not list its packages"
+                                             : NULL);
     json_set(facts, "Changes", cJSON_CreateArray());
     return facts;
 }
@@ -307,13 +306,15 @@ cJSON *audit_collect(struct history_source *source, const struct audit_query *qu
     json_set_string(facts, "ClusterName", capture_name(&source->answer));
     cJSON *nodes = json_set(facts, "Nodes", cJSON_CreateArray());
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        const cJSON *node = json_append(nodes, describe_node(&snapshot->nodes[i], &replies[i]));
-        source->incomplete |= snapshot->nodes[i].facts.kind == CAU_KIND_MEMBER &&
-                              json_get_string(node, "Error", NULL) != NULL;
+        if (snapshot->nodes[i].facts.kind == CAU_KIND_MEMBER) {
+            const cJSON *node = json_append(nodes, describe_node(&snapshot->nodes[i], &replies[i]));
+            source->incomplete |= json_get_string(node, "Error", NULL) != NULL;
+        }
         if (replies[i].packages == NULL) {
             run_pairs_add(&source->silent, snapshot->nodes[i].name, "");
         }
     }
+    json_set(facts, "NotCovered", run_list_not_covered(&source->answer));
     add_history(facts, source, query);
     json_set(facts, "Incomplete", cJSON_CreateBool(source->incomplete));
     run_nodes_done(replies, snapshot);

@@ -303,6 +303,8 @@ static cJSON *judge_cluster(const struct audit_query *query, const struct fleet_
              facts != NULL ? cJSON_CreateNumber(json_get_number(facts, "StoredRuns", 0))
                            : cJSON_CreateNull());
     json_set_string(answer, "HistorySince", json_get_string(facts, "HistorySince", NULL));
+    const cJSON *hosts = json_get(facts, "NotCovered");
+    json_set(answer, "NotCovered", hosts ? cJSON_Duplicate(hosts, true) : cJSON_CreateNull());
     cJSON *nodes = json_set(answer, "Nodes", cJSON_CreateArray());
     JSON_FOR_EACH (node, json_get_array(facts, "Nodes")) {
         json_append(nodes, judge_node(query, node));

@@ -225,6 +225,14 @@ void audit_print_text(const struct audit_query *query, const cJSON *answer)
         CAU_OWNED char *advice = osv_describe_download(release, query->question.id);
         printf("For a better answer, %s.\n", advice);
     }
+    const char *none = "No node";
+    JSON_FOR_EACH (cluster, clusters) {
+        const char *hosts = text_of(json_get(cluster, "NotCovered"), "Message");
+        if (*hosts != '\0') {
+            printf("Not covered in %s: %s\n", text_of(cluster, "Address"), hosts);
+            none = "No other node";
+        }
+    }
     bool is_open = print_nodes_in(clusters, FIX_MISSING);
     is_open |= print_nodes_in(clusters, FIX_RESTART_PENDING);
     is_open |= print_nodes_in(clusters, FIX_UNKNOWN);
@@ -233,15 +241,16 @@ void audit_print_text(const struct audit_query *query, const cJSON *answer)
     }
     bool has_package = print_nodes_in(clusters, FIX_FIXED);
     if (!has_package && query->question.package != NULL) {
-        puts("No node has this package.");
+        printf("%s has this package.\n", none);
     } else if (!has_package) {
         CAU_OWNED char *names = audit_name_affected(query);
-        printf("No node has an affected package: %s\n", names);
+        printf("%s has an affected package: %s\n", none, names);
     } else if (find_release_without_record(query, clusters, FIX_FIXED) != NULL) {
-        puts("No node lacks it in the packages above, or needs a restart for it. Without the "
-             "advisory's file, it is not known whether other packages are affected.");
+        printf("%s lacks it in the packages above, or needs a restart for it. Without the "
+               "advisory's file, it is not known whether other packages are affected.\n",
+               none);
     } else {
-        puts("No node lacks it, or needs a restart for it.");
+        printf("%s lacks it, or needs a restart for it.\n", none);
     }
 }
 
@@ -280,6 +289,7 @@ static const struct {
     {"installed_at", PACKAGE, "InstalledAt"},
     {"reason", CHANGE, "Reason"},
     {"caveats", NODE, "Caveats"},
+    {"not_covered", CLUSTER, "NotCovered"},
 };
 
 /* The objects of the levels below a row's own are NULL. */
@@ -297,6 +307,7 @@ static void print_row(const cJSON *const objects[LEVELS])
         if (key != NULL) {
             bool is_version = columns[i].level >= CHANGE && ends_with(key, "Version");
             cau_text_say(&cell, is_version ? version_of(object, key) : text_of(object, key));
+            cau_text_say(&cell, text_of(json_get_object(object, key), "Message"));
             JSON_FOR_EACH (id, json_get_array(object, key)) {
                 cau_text_item(&cell, " ", "%s", wire_text(cJSON_GetStringValue(id)));
             }

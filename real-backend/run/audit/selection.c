@@ -178,10 +178,11 @@ static int add_question(struct selection *selection, const char *package, const 
     collect(selection, &query);
     JSON_OWNED *answer = audit_judge(&query, &(struct fleet_row){.status = selection->facts}, 1);
     const cJSON *node = json_first(json_get(json_first(json_get(answer, "Clusters")), "Nodes"));
-    const struct snapshot_node *member = selection->source.answer.snapshot.nodes;
+    const struct snapshot *snapshot = &selection->source.answer.snapshot;
     struct outcome outcome = {0};
     JSON_FOR_EACH (facts, json_get(selection->facts, "Nodes")) {
-        if (run_takes_part(member++, &selection->request->options)) {
+        if (run_takes_part(snapshot_find_node(snapshot, text_of(facts, "Node")),
+                           &selection->request->options)) {
             add_node(&outcome, &query, facts, node);
         }
         node = node->next;

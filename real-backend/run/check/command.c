@@ -2,6 +2,7 @@
 #include "core/cli/wrap.h"
 #include "core/driver/exit.h"
 #include "core/driver/words.h"
+#include "core/util/json.h"
 #include "core/util/json_write.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/check/offline.h"
@@ -120,6 +121,9 @@ char *check_render_json(const struct check *check)
         json_put_strings(&json, "PartlyApplied", &check->partly_applied);
         json_put_strings(&json, "NotApplied", &check->not_applied);
     }
+    JSON_OWNED *hosts = run_list_not_covered(check->answer);
+    CAU_OWNED char *printed = json_print(hosts);
+    json_put_raw(&json, "NotCovered", "%s", printed);
     json_end(&json);
     return cau_text_take(&text);
 }

@@ -2,9 +2,11 @@
 #include "real-backend/run/notice/notice.h"
 
 #include "core/driver/exit.h"
+#include "core/driver/redact.h"
 #include "core/driver/report/model.h"
 #include "core/driver/report/summary.h"
 #include "core/util/plain.h"
+#include "core/util/utf8.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/coordinator/outside.h"
 #include "real-backend/run/account/account.h"
@@ -20,6 +22,7 @@
 #define HELD_UP_MS  300000 /* what lasts so long will hardly mend itself */
 #define PROGRESS_MS 60000
 #define LINGER_MS   5000
+#define CAUSE_MAX   1000 /* bytes */
 #define UNDELIVERED "undelivered.txt"
 
 struct receiver {
@@ -121,6 +124,7 @@ static bool listen_to(const struct run *run, const struct receiver *receiver, ca
 
 void notice_open(struct run *run, const struct cau_options *options)
 {
+    cau_text_clear(&run_errors); /* those of an update do not explain its rollback */
     if (options->receiver_count == 0 || options->what_if) {
         return;
     }
@@ -484,6 +488,24 @@ static char *say_end(struct run *run)
     return text;
 }
 
+/* Returns the errors that were printed, as one malloc'd line without secrets. */
+static char *format_errors(const struct run *run)
+{
+    const struct cau_options *options =
+        run->scenario != NULL ? &run->scenario->options : &run->request->options;
+    CAU_OWNED char *all = xstrdup(run_errors.data);
+    for (uint32_t i = 0; i < options->plugin_argument_count; i++) {
+        const struct cau_table *table = &options->plugin_arguments[i];
+        for (uint32_t k = 0; k < table->count; k++) {
+            const char *value = table->pairs[k].value;
+            CAU_OWNED char *shown = cau_redact_argument(table->pairs[k].name, value);
+            cau_replace(&all, cau_redact_value(all, streq(shown, value) ? "" : value));
+        }
+    }
+    cau_replace(&all, cau_redact(all));
+    return cau_plain_line(cau_utf8_repair(all, strnlen(all, CAUSE_MAX)));
+}
+
 static void post_end(struct run *run, int exit_code)
 {
     struct cau_status_run status = status_of(run);
@@ -503,17 +525,12 @@ static void post_end(struct run *run, int exit_code)
         post(run, NOTICE_ATTENTION, CAU_NO_NODE, why,
              xasprintf("the %s was interrupted; %s continues it", kind_of(run),
                        run->request->as_role != NULL ? "the role" : "`caucus continue`"));
-    } else if (exit_code != CAU_EXIT_RESTING && run->after != NULL) {
-        run->notices->needs_somebody = true;
-        char *text = xasprintf("the automatic rollback could not start (exit code %d): %s",
-                               exit_code, run_last_message());
-        cau_plain_line(text);
-        post(run, NOTICE_ATTENTION, CAU_NO_NODE, why, text);
     } else if (exit_code != CAU_EXIT_RESTING &&
-               run->request->options.force) { /* nobody may be looking */
-        post(run, NOTICE_END, CAU_NO_NODE, why,
-             xasprintf("the update could not start (exit code %d)%s%s", exit_code,
-                       why != CAU_WHY_NONE ? ": " : "", cau_sentence_reason(why)));
+               (run->after != NULL || run->request->options.force)) { /* nobody may be looking */
+        CAU_OWNED char *text = format_errors(run);
+        run->notices->needs_somebody = run->after != NULL;
+        post(run, run->after != NULL ? NOTICE_ATTENTION : NOTICE_END, CAU_NO_NODE, why,
+             xasprintf("the %s could not start (exit code %d): %s", kind_of(run), exit_code, text));
     }
 }
 
@@ -544,6 +561,13 @@ static void let_go(struct run *run)
 
 void notice_close(struct run *run, int exit_code)
 {
+    const char *fd = run->request->as_role != NULL ? getenv(NOTICE_CAUSE_VARIABLE) : NULL;
+    struct cau_status_run status = status_of(run);
+    if (fd != NULL && !status.touched && run->after == NULL && exit_code >= CAU_EXIT_REFUSED) {
+        CAU_OWNED char *errors = format_errors(run);
+        dprintf((int)strtol(fd, NULL, 10), "%s",
+                status.why != CAU_WHY_NONE ? cau_sentence_reason(status.why) : errors);
+    }
     if (run->notices != NULL) {
         post_end(run, exit_code);
         let_go(run);

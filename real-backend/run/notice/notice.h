@@ -22,7 +22,9 @@ void notice_open(struct run *run, const struct cau_options *options);
 void notice_record(struct run *run, const struct cau_record *record);
 /* After each turn, and every second. */
 void notice_tick(struct run *run);
-/* Tells how it ended, and gives the receivers a few seconds; slower ones go on alone. */
+/* Tells how it ended, and gives the receivers a few seconds; slower ones go on alone. A run of the
+ * role that could not start also writes the cause to the descriptor in this variable. */
+#define NOTICE_CAUSE_VARIABLE "CAUCUS_ROLE_CAUSE"
 void notice_close(struct run *run, int exit_code);
 
 /* Somebody is needed, and there is no coordinator to say so. */

@@ -160,16 +160,14 @@ void run_say(const struct run_request *request, const char *format, ...)
     va_end(args);
 }
 
-static char last_message[400];
-
-const char *run_last_message(void)
-{
-    return last_message;
-}
+struct cau_text run_errors = {.data = run_errors.fixed, .capacity = sizeof run_errors.fixed};
 
 int run_say_why(const struct run_request *request, char *why, int code)
 {
-    snprintf(last_message, sizeof last_message, "%s", wire_text(why));
+    if (why != NULL && !starts_with(why, "note: ") && !starts_with(why, "warning: ") &&
+        run_errors.size < BUFSIZ) { /* the role prints errors for years */
+        cau_text_item(&run_errors, "; ", "%s", why);
+    }
     if (request->terminal != NULL) {
         cau_terminal_clear(request->terminal);
     }

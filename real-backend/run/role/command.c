@@ -91,6 +91,7 @@ static void show_json(const struct task *task, cau_msec next, const cJSON *optio
     if (role->last != 0 && role->last_code != ROLE_ELSEWHERE) {
         json_put_int(&json, "LastExitCode", role->last_code);
     }
+    json_put_string(&json, "LastCause", role->last_cause);
     json_put_raw(&json, "Options", "%s", plain);
     json_end(&json);
     puts(text.data);
@@ -123,6 +124,9 @@ static void show_text(const struct task *task, cau_msec next, const cJSON *optio
                role->last_code == ROLE_ELSEWHERE
                    ? "ended without the role; see `caucus report list`"
                    : cau_help_exit_meaning(role->last_code));
+    }
+    if (role->last_cause != NULL) {
+        printf("Cause     %s\n", role->last_cause);
     }
     JSON_FOR_EACH (at, options) {
         CAU_OWNED char *value = json_print(at);

@@ -14,7 +14,7 @@
 #define ROLE_SINCE    "caucus-since"    /* earlier moments of the schedule are over and done with */
 #define ROLE_DUE      "caucus-due"      /* of the run that has not ended yet; 0: there is none */
 #define ROLE_BEGUN    "caucus-begun"    /* the same, from just before that run claims the lock */
-#define ROLE_LAST     "caucus-last"     /* "TIME EXIT-CODE" of the last one that has ended */
+#define ROLE_LAST     "caucus-last"     /* "TIME EXIT-CODE [BASE64-CAUSE]" of the last one */
 #define ROLE_TARGET   "target-role"
 
 #define ROLE_ELSEWHERE (-1) /* in place of an exit code: the role has not seen the end */
@@ -33,6 +33,7 @@ struct role {
     char *profile;
     cau_msec since, due, last;
     int last_code;
+    char *last_cause; /* why that run could not start, or NULL */
 };
 
 /* Each returns 0, or an exit code after a sentence. */
@@ -46,11 +47,13 @@ int role_ask(const struct role_place *place, struct wire_request request);
 int role_write(const struct role_place *place, const char *action, const struct wire_pair *pairs);
 /* Notes that the run which is due has begun, so that it is never begun again. */
 int role_mark_begun(const struct role *role, const struct role_place *place);
-/* Notes that it has ended, with this exit code. */
-int role_mark_ended(const struct role_place *place, int code);
+/* Notes that it has ended, with this exit code. `cause` is "" unless it could not start. */
+int role_mark_ended(const struct role_place *place, int code, const char *cause);
 /* Sets in `options` what the role says. Prints nothing if `place` is NULL. */
 int role_options(const struct role *role, const struct role_place *place,
                  struct cau_options *options);
+/* Returns why the role's last run could not start, malloc'd; NULL if a run has ended since. */
+char *role_find_refusal(const struct snapshot *snapshot, const struct cJSON *newest_result);
 
 /* Disables the role, and waits until Pacemaker has stopped it. `answer` may be replaced. */
 int role_stop(struct run_request *request, const struct real_cluster *cluster,

@@ -1,7 +1,9 @@
 /* The role as the cluster's configuration has it: see role.h. */
 #include "core/cli/calendar.h"
 #include "core/driver/exit.h"
+#include "core/driver/times.h"
 #include "core/util/file.h"
+#include "core/util/json.h"
 #include "real-backend/cib/cib.h"
 #include "real-backend/run/role/role.h"
 #include "scenarios/format/profile.h"
@@ -64,10 +66,11 @@ int role_mark_begun(const struct role *role, const struct role_place *place)
     return role->begun ? 0 : role_write(place, "set", (struct wire_pair[]){{ROLE_BEGUN, due}, {0}});
 }
 
-int role_mark_ended(const struct role_place *place, int code)
+int role_mark_ended(const struct role_place *place, int code, const char *cause)
 {
     CAU_OWNED char *now = xasprintf("%" PRId64, run_now() / 1000);
-    CAU_OWNED char *last = xasprintf("%s %d", now, code);
+    CAU_OWNED char *coded = wire_base64(cause, strlen(cause));
+    CAU_OWNED char *last = xasprintf("%s %d%s%s", now, code, *cause != '\0' ? " " : "", coded);
     const struct wire_pair over[] = {{ROLE_DUE, "0"}, {ROLE_SINCE, now}, {ROLE_LAST, last}, {0}};
     return role_write(place, "set", over);
 }
@@ -106,7 +109,21 @@ static void take(struct role *ret, const struct cib_resource *primitive)
     ret->begun = ret->due != 0 &&
                  strcmp(value_of(primitive, ROLE_BEGUN), value_of(primitive, ROLE_DUE)) == 0;
     ret->last = (cau_msec)(uint32_t)strtoul(value_of(primitive, ROLE_LAST), &code, 10) * 1000;
-    ret->last_code = (int)strtol(code, NULL, 10);
+    ret->last_code = (int)strtol(code, &code, 10);
+    CAU_OWNED char *cause = *code == ' ' ? wire_base64_read(code + 1, &size) : NULL;
+    ret->last_cause = cause != NULL ? xstrndup(cause, size) : NULL;
+}
+
+char *role_find_refusal(const struct snapshot *snapshot, const cJSON *newest_result)
+{
+    cau_msec newest = 0;
+    cau_parse_time(json_get_string(newest_result, "Timestamp", ""), &newest);
+    const struct cib_resource *primitive = cib_find_resource(&snapshot->cib, ROLE_ID);
+    CAU_AT_END(role_done) struct role role = {0};
+    if (primitive != NULL) {
+        take(&role, primitive);
+    }
+    return role.last_cause != NULL && role.last + 1000 > newest ? xstrdup(role.last_cause) : NULL;
 }
 
 int role_read(struct role *ret, const struct role_place *place)
@@ -130,6 +147,7 @@ void role_done(struct role *role)
         free(role->schedule[i]);
     }
     free(role->profile);
+    free(role->last_cause);
 }
 
 int role_profile_file(const struct role *role, char ret_path[ROLE_PATH])

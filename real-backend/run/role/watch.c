@@ -11,6 +11,7 @@
 
 #include <inttypes.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -137,14 +138,16 @@ static int attend(const struct role *role, const struct role_place *place, pid_t
     return WIFEXITED(status) ? WEXITSTATUS(status) : code;
 }
 
-/* The Caucus that is installed now, which may be newer than this one. Returns its exit code. */
+/* The Caucus that is installed now, which may be newer than this one. Returns its exit code,
+ * and fills `ret_cause` if it reports why it could not start. */
 static int coordinate(const struct role *role, const struct role_place *place,
-                      enum standing standing)
+                      enum standing standing, char ret_cause[BUFSIZ])
 {
     char path[ROLE_PATH];
-    int fd = role_profile_file(role, path);
+    int fd = role_profile_file(role, path), cause = memfd_create("cause", 0);
     pid_t parent = getpid(), child = fork();
     if (child == 0) {
+        setenv(NOTICE_CAUSE_VARIABLE, xasprintf("%d", cause), 1);
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent) {
             execlp("caucus", "caucus", "run", cluster_here(), "--profile", path, "--force",
                    "--progress", "--as-role", place->request->as_role, NULL);
@@ -152,7 +155,11 @@ static int coordinate(const struct role *role, const struct role_place *place,
         _exit(CAU_EXIT_INTERNAL);
     }
     close(fd);
-    return child > 0 ? attend(role, place, child, standing) : CAU_EXIT_INTERNAL;
+    int code = child > 0 ? attend(role, place, child, standing) : CAU_EXIT_INTERNAL;
+    ssize_t size = pread(cause, ret_cause, BUFSIZ - 1, 0);
+    ret_cause[size > 0 ? size : 0] = '\0';
+    close(cause);
+    return code;
 }
 
 static bool can_host(const struct snapshot_node *node, const char *self)
@@ -205,9 +212,10 @@ static cau_msec forget_run(struct effort *effort)
     return 0;
 }
 
-static cau_msec end_run(const struct role_place *place, struct effort *effort, int code)
+static cau_msec end_run(const struct role_place *place, struct effort *effort, int code,
+                        const char *cause)
 {
-    while (role_mark_ended(place, code) != 0) {
+    while (role_mark_ended(place, code, cause) != 0) {
         sleep(LOOK_S);
     }
     return forget_run(effort);
@@ -218,7 +226,8 @@ static cau_msec try_run(const struct role *role, const struct role_place *place,
                         enum standing standing, struct effort *effort)
 {
     log_line(place, "starting a coordinator", "");
-    int code = coordinate(role, place, standing);
+    char cause[BUFSIZ];
+    int code = coordinate(role, place, standing, cause);
     CAU_AT_END(role_done) struct role now = {0};
     if (role_read(&now, place) == 0 && now.due != role->due) {
         return forget_run(effort); /* `caucus stop` has ended it, and the next may be due */
@@ -240,7 +249,8 @@ static cau_msec try_run(const struct role *role, const struct role_place *place,
     if (standing > NO_RUN || (broke && (standing == UNKNOWN || tries < TRIES))) {
         return cau_msec_min(RETRY_MAX_S, LOOK_S * tries * tries);
     }
-    return end_run(place, effort, code);
+    bool is_unexplained = *cause == '\0' && !now.begun && code >= CAU_EXIT_REFUSED;
+    return end_run(place, effort, code, is_unexplained ? "see /var/lib/caucus/role.log" : cause);
 }
 
 static cau_msec pursue(const struct role *role, const struct role_place *place,
@@ -251,12 +261,12 @@ static cau_msec pursue(const struct role *role, const struct role_place *place,
         return LOOK_S;
     }
     if (standing == NO_RUN && role->begun) {
-        return end_run(place, effort, ROLE_ELSEWHERE);
+        return end_run(place, effort, ROLE_ELSEWHERE, "");
     }
     if (standing == NO_RUN && is_too_late(role, place)) {
         call_somebody(role, place,
                       "a scheduled run is skipped because the role is over an hour late");
-        return end_run(place, effort, CAU_EXIT_REFUSED);
+        return end_run(place, effort, CAU_EXIT_REFUSED, "the role was over an hour late");
     }
     if (standing == RESTS && effort->stuck_with != NULL &&
         strcmp(effort->stuck_with, role->profile) == 0) {

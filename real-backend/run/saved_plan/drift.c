@@ -21,6 +21,7 @@ int saved_plan_refuse(const struct run *run, const struct real_answer *answer, c
     const char *cluster =
         run->request->cluster != NULL ? run->request->cluster : run->live.manifest.spelled;
     run_say(run->request, "refused: %s:", reason);
+    cau_text_say(&run_errors, details);
     fprintf(stderr, "%s\n%s, or ", details + (*details == '\n'),
             run->request->plan.missing != NULL ? "Add --plan DIR" : "Restore the planned state");
     if (saved_plan_is_takeover(run, answer) || run_rests(&answer->snapshot, NULL)) {

@@ -231,7 +231,7 @@ static void make_json(struct plan *plan)
 {
     static const char *const captured[] = {"ReachedBy", "SharedProfile",   "Configuration",
                                            "Placement", "OverriddenMarks", "PluginPrograms"};
-    static const char *const offline[] = {"PartlyApplied", "NotApplied"};
+    static const char *const checked[] = {"PartlyApplied", "NotApplied", "NotCovered"};
     CAU_OWNED char *options = question_options(&plan->question),
                    *skip = strv_join(&plan->skip, ",");
     char now[32];
@@ -258,9 +258,9 @@ static void make_json(struct plan *plan)
         json_set(json, "Findings", cJSON_Duplicate(plan->findings, true));
         json_set_string(json, "Skip", *skip != '\0' ? skip : NULL);
     }
-    for (size_t i = 0; i < ARRAY_SIZE(offline); i++) {
-        if (json_get(plan->check, offline[i]) != NULL) {
-            json_set(json, offline[i], cJSON_Duplicate(json_get(plan->check, offline[i]), true));
+    for (size_t i = 0; i < ARRAY_SIZE(checked); i++) {
+        if (json_get(plan->check, checked[i]) != NULL) {
+            json_set(json, checked[i], cJSON_Duplicate(json_get(plan->check, checked[i]), true));
         }
     }
     if (plan->captured != NULL) {

@@ -81,6 +81,8 @@ static void output_decision(struct output *out, const struct plan *plan)
                      "a planned version that is no longer available is left out and reported, "
                      "with the updates that need it; no other version takes its place");
     }
+    const char *hosts = json_get_string(json_get(plan->check, "NotCovered"), "Message", "");
+    output_field(out, "By hand", *hosts != '\0' ? "no run updates %s" : "%s", hosts);
     required_output(out, &plan->required, &plan->answer.assessment);
 }
 

@@ -37,7 +37,7 @@ expect_match "$tmp/out" 'lacking: n2, n3$'
 ends 0 report audit root@n1 --package tls --format csv
 expect_match "$tmp/out" "^root@n1,paper,20[^,]*,n2,Missing,tls,Missing,1,2,1,2,Succeeded,20[^,]*,$run,[^,]*,,CVE-2026-1001,1,20"
 want "each node must have a row of the same length" [ \
-    "$(sed 's/"[^"]*"//g' "$tmp/out" | awk -F, '{ print NF }' | xargs)" = '26 26 26 26' ]
+    "$(sed 's/"[^"]*"//g' "$tmp/out" | awk -F, '{ print NF }' | xargs)" = '27 27 27 27' ]
 ends 0 report audit root@n1 --package tls=1 --format json
 states '["Fixed Fixed Fixed"]'
 ends 0 report audit root@n1 --package tl --format json
