@@ -262,8 +262,7 @@ static void test_refused(void)
     new_world();
     world->remote = true;
     CU_ASSERT_EQUAL(COMMAND("run", "c1", "--force", "--out", dir), CAU_EXIT_REFUSED);
-    CU_ASSERT_TRUE(said("n2 is a Pacemaker Remote or guest node, which Caucus cannot update; use "
-                        "`--exclude n2` to update the others"));
+    CU_ASSERT_TRUE(said("Pacemaker Remote or guest nodes. Add `--exclude n2`"));
     CU_ASSERT_FALSE(exists(dir));
     CU_ASSERT_EQUAL(COMMAND("run", "c1", "--force", "--exclude", "n2", "--out", dir), 0);
     CU_ASSERT_EQUAL(world->installs[0] + world->installs[2], 2);
