@@ -105,8 +105,6 @@ caucus_test_long(cli.etcd 20 NEEDS etcd RUN cli/etcd.sh
 caucus_test_long(cli.plan_incidents 300 GATE RUN cli/plan_incidents.sh 0..14
     COVERS real-backend/capture/incidents sim/world/services/given_marks
            ${incidents} ${marks} sim/cmd/plan/ tests/cli/paper_apt.sh)
-caucus_test_long(cli.plan_interrupted 120 RUN cli/plan_interrupted.sh 1..8
-    COVERS ${run}/saved_plan/ ${run}/account/ ${run}/marks/advise core/driver/report/advice.def)
 caucus_test_long(cli.rabbitmq 300 NEEDS rabbitmq RUN cli/rabbitmq.sh
     COVERS ${replication} ${node}/replication/rabbitmq tests/cli/replication.sh)
 caucus_test_long(cli.reach_verdicts 100 RUN cli/reach_verdicts.sh

@@ -13,7 +13,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define GO_ON (-1) /* in place of an exit code */
+#define GO_ON       (-1) /* in place of an exit code */
+#define WAIT_POLL_S 2
 
 struct task {
     struct run_request *request;
@@ -27,54 +28,89 @@ static void task_clear(struct task *task)
     real_cluster_done(&task->cluster);
 }
 
+/* Prints why this process has nothing to do, and returns 0. */
+static int conclude(const struct run_request *request, const char *message)
+{
+    fprintf(request->json ? stderr : stdout, "%s\n", message);
+    if (stored_options_are_typed(request)) {
+        run_say(request, "note: it keeps its own options");
+    }
+    return 0;
+}
+
 static int end_pause(const struct task *task)
 {
     return run_send_request(task->request, &task->cluster, &task->answer, CAU_REQUEST_RESUME);
 }
 
-/* Returns GO_ON once the lock is free or its coordinator is dead. One on another machine proves
- * that it lives by accepting the request that ends a pause. */
+/* Asks a coordinator to end any pause. One that accepts this has proven that it lives. Returns
+ * GO_ON if it does not answer in time, or has ended. */
+static int ask_coordinator(struct task *task)
+{
+    const struct snapshot *snapshot = &task->answer.snapshot;
+    int code = end_pause(task);
+    for (cau_msec limit = run_now() + RUN_REQUEST_MS; code == 0 && run_now() < limit;) {
+        usleep(RUN_POLL_MS * 1000);
+        code = run_refresh(task->request, &task->cluster, &task->answer);
+        if (code == 0 && (snapshot->request.id == 0 || !run_lock_is_run(&snapshot->lock))) {
+            return run_lock_is_run(&snapshot->lock) ? conclude(task->request, "the run continues")
+                                                    : GO_ON;
+        }
+    }
+    return code != 0 ? code : GO_ON;
+}
+
+static bool may_have_coordinator(const struct task *task)
+{
+    const struct snapshot *snapshot = &task->answer.snapshot;
+    if (!run_lock_is_run(&snapshot->lock)) {
+        return false;
+    }
+    enum run_liveness liveness = run_find_liveness(snapshot);
+    return liveness == RUN_ALIVE || (liveness == RUN_UNKNOWN && !task->request->take_over);
+}
+
+/* Returns GO_ON once the lock is free, or its coordinator counts as dead. */
 static int wait_for_coordinator(struct task *task)
 {
     const struct run_request *request = task->request;
     const struct snapshot *snapshot = &task->answer.snapshot;
-    cau_msec limit = CAU_NEVER;
-    for (bool announced = false; run_lock_is_run(&snapshot->lock); usleep(RUN_POLL_MS * 1000)) {
-        enum run_liveness liveness = run_find_liveness(snapshot);
-        bool is_stopping = run_read_progress(snapshot).stopping != CAU_WHY_NONE;
-        if (liveness == RUN_DEAD || liveness == RUN_SILENT) {
-            break;
-        }
-        if (request->options.what_if ||
-            (liveness == RUN_ALIVE && !is_stopping && stored_options_are_typed(request))) {
-            run_holder_print(request, "", snapshot);
-            return CAU_EXIT_LOCKED;
-        }
-        int code = 0;
-        if (limit == CAU_NEVER) {
-            code = is_stopping ? 0 : end_pause(task);
-            limit = run_now() + (is_stopping ? 0 : RUN_REQUEST_MS);
-        } else if (snapshot->request.id == 0 && !is_stopping) {
-            puts(stored_options_are_typed(request) ? "the run continues, with its own options"
-                                                   : "the run continues");
-            return 0;
-        } else if (run_now() >= limit &&
-                   (!run_can_confirm(request) || (liveness == RUN_ALIVE && !is_stopping))) {
-            run_say(request, "%s",
-                    is_stopping ? "the run is stopping; continue it once it has ended"
-                                : "no answer from the run within 10 s; it will continue when its "
-                                  "coordinator is back");
-            return CAU_EXIT_FAILED;
-        } else if (run_now() >= limit && !announced) {
-            run_holder_print(request,
-                             is_stopping ? "the run is stopping: " : "no answer: ", snapshot);
-            run_say(request, "waiting until it has ended, or has been silent for 6 minutes; if you "
-                             "know that it is dead, add --take-over");
-            announced = true;
-        }
-        code = code != 0 ? code : run_refresh(request, &task->cluster, &task->answer);
-        if (code != 0) {
+    if (!may_have_coordinator(task)) {
+        return GO_ON;
+    }
+    bool is_stopping = run_read_progress(snapshot).stopping != CAU_WHY_NONE;
+    bool is_alive = run_find_liveness(snapshot) == RUN_ALIVE;
+    if (request->options.what_if ||
+        (is_alive && !is_stopping && stored_options_are_typed(request))) {
+        run_holder_print(request, "refused: the options cannot apply, because ", snapshot);
+        return CAU_EXIT_LOCKED;
+    }
+    int code = is_stopping ? GO_ON : ask_coordinator(task);
+    if (code != GO_ON || !may_have_coordinator(task)) {
+        return code;
+    }
+    if (!run_can_confirm(request) || (is_alive && !is_stopping)) {
+        run_say(request, "%s",
+                is_stopping ? "the run is stopping; continue it once it has ended"
+                            : "no answer from the run within 10 s; it will continue when its "
+                              "coordinator is back");
+        return CAU_EXIT_FAILED;
+    }
+    run_holder_print(request,
+                     is_stopping ? "note: the run is stopping: " : "note: no answer: ", snapshot);
+    run_say(
+        request, "note: waiting until it has ended%s",
+        is_alive
+            ? ""
+            : ", or has been silent for 6 minutes; if you know that it is dead, add --take-over");
+    while (may_have_coordinator(task)) {
+        sleep(WAIT_POLL_S);
+        if ((code = run_refresh(request, &task->cluster, &task->answer)) != 0) {
             return code;
+        }
+        if (snapshot->request.id == 0 && may_have_coordinator(task) &&
+            run_read_progress(snapshot).stopping == CAU_WHY_NONE) {
+            return conclude(request, "the run continues");
         }
     }
     return GO_ON;
@@ -106,8 +142,7 @@ static bool can_resume(const struct task *task, const char *directory)
 static int resume(struct run_request *request, const char *directory)
 {
     if (run_live_is_in_use(directory)) {
-        printf("a process on this machine is executing the run in %s\n", directory);
-        return 0;
+        return conclude(request, "the run continues; its coordinator is on this machine");
     }
     CAU_OWNED char *question = xasprintf("Resume the run in %s?", directory);
     int code = run_confirm(request, question);
@@ -148,7 +183,7 @@ static int coordinate(struct task *task, const cJSON *past, enum stored_use use)
     return code != 0 ? code : run_cmd_run(request);
 }
 
-static void print_remaining(const struct task *task, const char *id, const char *state)
+static void log_state(const struct task *task, const char *id, const char *state)
 {
     const struct snapshot *snapshot = &task->answer.snapshot;
     CAU_TEXT(nodes);
@@ -157,7 +192,7 @@ static void print_remaining(const struct task *task, const char *id, const char 
             cau_text_item(&nodes, ", ", "%s", snapshot->nodes[i].name);
         }
     }
-    run_say(task->request, "run %.8s %s%s%s%s", id, state,
+    run_say(task->request, "note: run %.8s %s%s%s%s", id, state,
             nodes.size > 0 ? "; it first returns " : "", nodes.data,
             nodes.size > 0 ? " to service" : "");
 }
@@ -179,19 +214,20 @@ static int continue_unfinished(struct task *task, struct cau_guid run)
         return code;
     }
     if (!is_locked && (is_up_to_role(task, record) || (is_held_up && !run_can_confirm(request)))) {
-        puts("the run is waiting for its next window or coordinator, and continues then");
-        return 0;
+        return conclude(
+            request, "the run is waiting for its next window or coordinator, and continues then");
     }
-    if (snapshot->lock.phase != CAU_LOCK_FREE && (!is_locked || request->options.what_if) &&
-        !run_lock_has_expired(&snapshot->lock)) {
+    bool is_held_by_hand =
+        snapshot->lock.phase != CAU_LOCK_FREE && !run_lock_has_expired(&snapshot->lock);
+    if (is_locked ? request->options.what_if : is_held_by_hand) {
         return run_holder_refuse(request, snapshot);
     }
-    print_remaining(task, id,
-                    !is_locked ? "is waiting for a window or a coordinator"
-                    : progress.stopping != CAU_WHY_NONE
-                        ? "lost its coordinator while it was stopping, and ends now; continue it "
-                          "again after that"
-                        : "has lost its coordinator");
+    log_state(task, id,
+              !is_locked ? "is waiting for a window or a coordinator"
+              : progress.stopping != CAU_WHY_NONE
+                  ? "lost its coordinator while it was stopping, and ends now; continue it "
+                    "again after that"
+                  : "has lost its coordinator");
     CAU_OWNED char *directory =
         run_live_find(is_locked ? cau_word_guid(snapshot->lock.owner, owner)
                                 : json_get_string(record, "Coordinator", ""));
@@ -228,14 +264,13 @@ static int continue_ended(struct task *task, cJSON *past)
     }
     if (is_finished && !has_leftovers(&task->answer.snapshot) &&
         !stored_options_are_typed(request)) {
-        printf("nothing remains: run %.8s has succeeded\n", json_get_string(past, "RunId", ""));
-        return 0;
+        return conclude(request, "nothing remains: the last run has succeeded");
     }
     if (is_finished) { /* what remains after a rollback is the update */
         cJSON_DeleteItemFromObjectCaseSensitive(past, "Rollback");
     }
     const cJSON *record = past_last_options(past);
-    run_say(request, "%s %.8s has ended; a new run does what remains",
+    run_say(request, "note: %s %.8s has ended; a new run does what remains",
             json_get(past, "Rollback") != NULL ? "rollback" : "run",
             json_get_string(record, "RunId", json_get_string(past, "RunId", "")));
     if (json_get(past, "Rollback") != NULL || !is_up_to_role(task, record)) {
@@ -272,7 +307,7 @@ int run_cmd_continue(struct run_request *request)
         return run_cmd_run(request);
     }
     int code = run_reach(request, &task.cluster, &task.answer);
-    if (code != 0 || (!request->take_over && (code = wait_for_coordinator(&task)) != GO_ON)) {
+    if (code != 0 || (code = wait_for_coordinator(&task)) != GO_ON) {
         return code;
     }
     request->same_options = true;

@@ -8,7 +8,8 @@ enum run_liveness {
     RUN_UNKNOWN, /* it is on another machine, and has renewed its lock in time */
     RUN_ALIVE,   /* its process is on this machine */
     RUN_DEAD,    /* that process has ended */
-    RUN_SILENT,  /* it is on another machine, and has missed its heartbeat */
+    RUN_SILENT,  /* it is on another machine, and has missed its heartbeat; these two count as dead
+                  */
 };
 
 enum run_liveness run_find_liveness(const struct snapshot *snapshot);

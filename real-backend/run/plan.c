@@ -376,8 +376,9 @@ static void warn_of_other_options(const struct run *run, const struct snapshot *
 {
     size_t size = 0;
     CAU_OWNED void *progress = wire_base64_read(snapshot->progress, &size);
-    if (run->continues && run->request->stored == NULL &&
-        !cau_auto_rollback_is(&run->plan.policy) &&
+    bool is_stored = run->request->stored != NULL &&
+                     (run->request->same_options || !stored_options_are_typed(run->request));
+    if (run->continues && !is_stored && !cau_auto_rollback_is(&run->plan.policy) &&
         cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
         run_say(
             run->request,

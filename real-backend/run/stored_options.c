@@ -18,6 +18,8 @@
 
 #define NOT_STORED  "force confirm what_if credential only_failed_of cluster_name"
 #define FOR_ONE_RUN "retry_suspects keep_suspects"
+#define SELECTING                                                                                  \
+    "cau_plugin_name cau_plugin_arguments security cve advisory package exclude_package"
 #define FOR_UPDATES                                                                                \
     "nodes exclude auto_rollback allow_failing_services keep_old_packages os_rolling_upgrade "     \
     "update_cluster_functional_level"
@@ -186,6 +188,9 @@ void stored_options_print(const struct run_request *request, const cJSON *record
         CAU_OWNED char *value = xcheck(cJSON_PrintUnformatted(member));
         cau_text_item(&text, ", ", "%s %s", member->string, value);
     }
+    if (json_get_string(record, "Skip", NULL) != NULL) {
+        cau_text_item(&text, ", ", "skip %s", json_get_string(record, "Skip", NULL));
+    }
     run_say(request, "note: the options of run %.8s apply: %s",
             json_get_string(record, "RunId", ""),
             text.size > 0 ? cau_plain_line(text.data) : "all defaults");
@@ -206,6 +211,8 @@ struct merge {
     const struct snapshot *snapshot;
     struct cau_options typed, stored, file, result;
     struct cau_text missing, overridden; /* flags */
+    bool is_strict; /* `run --take-over` only warns of missing options, and ignores overridden ones
+                     */
 };
 
 static void merge_clear(struct merge *merge)
@@ -248,7 +255,10 @@ static void merge_option(struct merge *merge, const cJSON *record, const struct 
     STRV omitted = cau_context_lines(record, "Omitted");
     bool is_omitted = strv_contains(&omitted, option->name);
     bool is_planned = json_get_string(record, "Plan", NULL) != NULL;
-    bool is_free = !is_planned || is_omitted || !is_stored(option) || is_among(option, "notify");
+    /* The nodes that a run has finished would not get another selection. */
+    bool is_fixed = is_planned ||
+                    (use == STORED_TO_CONTINUE && merge->is_strict && is_among(option, SELECTING));
+    bool is_free = !is_fixed || is_omitted || !is_stored(option) || is_among(option, "notify");
     bool is_dropped = (use != STORED_TO_CONTINUE && !is_planned && is_among(option, FOR_ONE_RUN)) ||
                       (use == STORED_TO_UNDO && is_among(option, FOR_UPDATES));
     bool is_typed = cau_option_is_given(&merge->typed, option);
@@ -283,11 +293,9 @@ static void read_file(struct merge *merge, struct run_request *request, const cJ
     request->profile = request->profile != NULL ? request->profile : reader.profile;
 }
 
-/* A take-over that is asked for by its flag goes on without the missing options, as it always did.
- */
 static int check_merge(const struct merge *merge, const struct run_request *request)
 {
-    bool is_strict = request->same_options;
+    bool is_strict = merge->is_strict;
     if (merge->missing.size > 0) {
         run_say(request,
                 "%s: run %.8s had %s, whose value is not stored, because it names a program or may "
@@ -298,10 +306,10 @@ static int check_merge(const struct merge *merge, const struct run_request *requ
                                                          : "");
     }
     if (is_strict && merge->overridden.size > 0) {
-        run_say(request,
-                "refused: %s: the run follows a plan; `caucus plan %s --same-options` makes a new "
-                "one with other options",
-                merge->overridden.data, request->cluster);
+        run_say(request, "refused: %s: %s", merge->overridden.data,
+                json_get_string(request->stored, "Plan", NULL) != NULL
+                    ? "the run follows a plan; `caucus plan` with --same-options makes a new one"
+                    : "another selection is another run, which `caucus run` starts");
     }
     char *why = NULL;
     if (cau_options_check_sets(&merge->result, &why) != 0) {
@@ -313,7 +321,8 @@ static int check_merge(const struct merge *merge, const struct run_request *requ
 int stored_options_apply(struct run_request *request, const struct snapshot *snapshot,
                          const cJSON *record, enum stored_use use)
 {
-    CAU_AT_END(merge_clear) struct merge merge = {.snapshot = snapshot};
+    CAU_AT_END(merge_clear)
+    struct merge merge = {.snapshot = snapshot, .is_strict = request->same_options};
     cau_text_init(&merge.missing);
     cau_text_init(&merge.overridden);
     cJSON *stored = request->stored = xcheck(cJSON_Duplicate(record, true));

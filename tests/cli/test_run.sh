@@ -116,8 +116,8 @@ run c --force --take-over --when-expired | 64 | --take-over: --when-expired
 run c --force --resume empty --out x | 64 | --out: --resume
 run c --force --if-any | 64 | --if-any: --resume
 run c --force --resume empty | 65 | empty/manifest.json:
-run c --force --resume | 65 | --resume: --take-over
-run --force --resume | 65 | --resume: --take-over
+run c --force --resume | 65 | --resume: continue
+run --force --resume | 65 | --resume: continue
 lock steal c | 64 | steal:
 lock show c -- true | 64 | --:
 lock take c -- | 64 | --:

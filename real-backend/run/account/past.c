@@ -112,7 +112,8 @@ static bool needs_details(const cJSON *past, const struct history *history, uint
 
 static void copy_options(cJSON *to, const cJSON *from)
 {
-    static const char *const keys[] = {"Options", "Rollback", "RunId", "Finished", "Stopped", "Timestamp"};
+    static const char *const keys[] = {"Options",  "Rollback", "RunId",
+                                       "Finished", "Stopped",  "Timestamp"};
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         if (json_get(from, keys[i]) != NULL) {
             json_set(to, keys[i], cJSON_Duplicate(json_get(from, keys[i]), true));
@@ -270,7 +271,6 @@ void run_read_past(struct run *run, const struct real_answer *answer, const stru
                     ? past_gather(request, &run->cluster, answer, told)
                     : new_past(&answer->snapshot);
     cJSON_DeleteItemFromObjectCaseSensitive(run->past, "Rollback");
-    cJSON_DeleteItemFromObjectCaseSensitive(run->past, "Finished");
     json_set(run->past, request->options.policy.rollback ? "Rollback" : "Options",
              cJSON_Duplicate(run->own_options, true));
 }
@@ -298,6 +298,16 @@ const cJSON *run_load_past(struct run *run)
     return run->past;
 }
 
+void past_set_outcome(cJSON *past, const struct run *run)
+{
+    uint8_t status = run_verdict(run).status;
+    if (past != NULL && run->plan.mode == CAU_MODE_RUN) {
+        json_set(past, "Finished",
+                 cJSON_CreateBool(status == CAU_STATUS_SUCCEEDED && !run->has_added_node));
+        json_set(past, "Stopped", cJSON_CreateBool(status == CAU_STATUS_CANCELED));
+    }
+}
+
 char *run_format_options(const struct run *run)
 {
     char id[37];
@@ -310,9 +320,7 @@ char *run_format_options(const struct run *run)
     }
     json_set_string(file, "RunId", id);
     json_set_string(file, "Timestamp", cau_word_time(run_now(), (char[32]){0}));
-    json_set(
-        file, "Finished",
-        cJSON_CreateBool(run_verdict(run).status == CAU_STATUS_SUCCEEDED && !run->has_added_node));
+    past_set_outcome(file, run);
     if (json_get(run->past, "Failing") != NULL) {
         json_set(file, "Failing", cJSON_Duplicate(json_get(run->past, "Failing"), true));
     }

@@ -1,9 +1,8 @@
 /* What the stored runs say about the cluster today. It is derived anew each time, as JSON:
  *
  *     {"Options": of the last update, "Rollback": of a later rollback, "RunId", "Finished",
- *      "Nodes": {"n1": {State, LastComplete, RunId, Started, Reason, Message,
- *                       LockedOut, RollbackFailed, Before, LastUpdate}},
- *      "Failing": [{Node, Service, Last, RunId, Plugin}],
+ * "Stopped", "Nodes": {"n1": {State, LastComplete, RunId, Started, Reason, Message, LockedOut,
+ * RollbackFailed, Before, LastUpdate}}, "Failing": [{Node, Service, Last, RunId, Plugin}],
  *      "Copies": [{Node, RunId, UpdateId, Package, Installed}], "Former": [UpdateId],
  *      "IdleRun": the last run was an update that got through without installing anything}
  *
@@ -72,6 +71,9 @@ int run_save_past(struct run *run);
 /* Stores the first line above on the nodes, once the run has the lock: it may die without a report.
  */
 void run_upload_options(struct run *run);
+
+/* Sets "Finished" and "Stopped" for this run. `past` may be NULL. */
+void past_set_outcome(cJSON *past, const struct run *run);
 
 /* Returns the text of RUN_OPTIONS_FILE, malloc'd. */
 char *run_format_options(const struct run *run);

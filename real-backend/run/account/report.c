@@ -99,10 +99,7 @@ static void advise_on_marks(struct cau_items *advice, const struct run *run,
     cau_report_parse(&report, run->report);
     copies_add_report(past, &report, marks);
     past_set_last_run(past, &report);
-    if (past != NULL && run->plan.mode == CAU_MODE_RUN) {
-        json_set(past, "Finished",
-                 cJSON_CreateBool(streq(report.status, cau_word_status(CAU_STATUS_SUCCEEDED))));
-    }
+    past_set_outcome(past, run);
     marks_advise(advice, marks, request, past);
 }
 

@@ -675,6 +675,8 @@ static void print_flags(const struct cau_command *command, bool whole)
         cau_flags_row(stdout, "--no-wait", NULL, "exit with 5 instead of waiting for a window");
         cau_flags_row(stdout, "--take-over", NULL,
                       "take the lock at once; you know that its coordinator is dead");
+        cau_flags_row(stdout, "--backend", "pacemaker|patroni|local",
+                      "the kind of cluster [detected]");
         help_on_others(command, true);
         return;
     }

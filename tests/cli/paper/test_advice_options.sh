@@ -63,7 +63,8 @@ await [ -s "$paper/updated" ]
 ends 0 stop root@n1
 touch "$tmp/go"
 exits 3
-ends 0 continue root@n1 --force
+followed FINISH_ROLLBACK "$tmp/log" 0
+: >"$tmp/log"
 versions_are tls '1 1'
 versions_are app '2 2'
 

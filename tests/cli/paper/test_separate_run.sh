@@ -35,6 +35,8 @@ resting_is true
 ends 0 status root@n1
 printed '^Continues on '
 touch "$tmp/open"
+"$CAUCUS" continue root@n1 --force --package tls 2>"$tmp/err" && fail "a waiting run must keep its selection"
+expect_wording "$tmp/err" 'another selection'
 followed RESUME "$tmp/out" 0
 versions_are app '2 2'
 updated 'n1 n2 n1 n2'

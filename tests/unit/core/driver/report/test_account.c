@@ -146,7 +146,7 @@ static void test_lost_site(void)
         "Now       n1 and n2 are in service, and were not changed\n"
         "Next      bring back s1 and s2; the console shows why a node is down\n"
         "Next      `crm_mon -1rf` on a node shows what keeps vm down\n"
-        "Next      after that, `caucus run CLUSTER` with the same options does what remains\n");
+        "Next      after that, `caucus continue CLUSTER` does what remains\n");
 
     CAU_OWNED char *report = fold(&failed, NULL), *summary = NULL;
     size_t size;
@@ -178,7 +178,7 @@ static void test_other_conditions(void)
         "Next      on n1, repair or remove the newest kernel, or correct the boot loader's "
         "default\n"
         "Next      start n3 again: the machine if it is off, and the cluster software\n"
-        "Next      after that, `caucus run CLUSTER` with the same options does what remains\n");
+        "Next      after that, `caucus continue CLUSTER` does what remains\n");
 }
 
 static void test_maintenance_mode(void)
@@ -187,12 +187,11 @@ static void test_maintenance_mode(void)
     add_result("n1", "PartiallyFailed", CAU_WHY_RESTART_PENDING, UPDATED);
     add_conditions("n1", "'Maintenance'");
     add_end("PartiallyFailed", CAU_WHY_NONE, CAU_WHY_RESTART_PENDING, "n1");
-    check_account(
-        &failed, NULL,
-        "Cause     n1: it broke (RestartPending)\n"
-        "Now       n1 is in maintenance mode\n"
-        "Next      wait until n1 can leave maintenance mode, and end it\n"
-        "Next      after that, `caucus run CLUSTER` with the same options does what remains\n");
+    check_account(&failed, NULL,
+                  "Cause     n1: it broke (RestartPending)\n"
+                  "Now       n1 is in maintenance mode\n"
+                  "Next      wait until n1 can leave maintenance mode, and end it\n"
+                  "Next      after that, `caucus continue CLUSTER` does what remains\n");
 }
 
 static void test_no_quorum(void)
@@ -200,12 +199,11 @@ static void test_no_quorum(void)
     begin();
     add_result("n1", "Canceled", CAU_WHY_QUORUM_LOST, "");
     add("ClusterResult", "'RunId':'R','Status':'Failed','Notes':[{'Id':'NoQuorum'}]");
-    check_account(
-        &failed, NULL,
-        "Now       the cluster has no quorum\n"
-        "Now       n1 was not changed\n"
-        "Next      `caucus check CLUSTER` shows which votes are missing\n"
-        "Next      after that, `caucus run CLUSTER` with the same options does what remains\n");
+    check_account(&failed, NULL,
+                  "Now       the cluster has no quorum\n"
+                  "Now       n1 was not changed\n"
+                  "Next      `caucus check CLUSTER` shows which votes are missing\n"
+                  "Next      after that, `caucus continue CLUSTER` does what remains\n");
 }
 
 static void test_crash_and_return(void)
