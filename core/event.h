@@ -53,7 +53,7 @@ struct cau_update {
     bool suspect;  /* it is withheld from this node, unless the scan's mode allows it */
     bool undone;   /* a suspect that was undone on this node */
     bool on_trial; /* a suspect that another marked node has installed */
-    bool retry;    /* a suspect that auto_rollback tries again */
+    bool retry;    /* a suspect that is due for a try [SPEC 10.9] */
     bool left_out; /* the plug-in will not install it: it is forbidden, or needs such a one */
     bool replaces_suspect; /* it is a later version of a likely culprit on this node */
 };

@@ -24,7 +24,8 @@ uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node 
      * can make a try due, so the other nodes are offered it after those. */
     if (core->plan.mode == CAU_MODE_WHAT_IF) {
         bool is_known = node->local.on_trial || core->order_next >= core->trial_count;
-        return (uint8_t)((core->plan.policy.auto_rollback && is_known ? CAU_ALLOW_RETRY : 0) |
+        bool may_try = core->plan.policy.auto_rollback || core->trial_count > 0;
+        return (uint8_t)((may_try && is_known ? CAU_ALLOW_RETRY : 0) |
                          (core->acquitted ? CAU_ALLOW_ON_TRIAL : 0));
     }
     /* A run has one try, which ends with its verdict. */
@@ -58,7 +59,7 @@ static bool is_any_node_broken(const struct cau_core *core)
 enum cau_retry_phase cau_retry_next_phase(const struct cau_core *core, const struct cau_node *node)
 {
     enum cau_retry_phase phase = (enum cau_retry_phase)node->local.retry;
-    if (phase == CAU_RETRY_NOT_BEGUN && core->plan.policy.auto_rollback &&
+    if (phase == CAU_RETRY_NOT_BEGUN && (core->plan.policy.auto_rollback || node->local.on_trial) &&
         cau_has_row(core, node, CAU_ROW_RETRY) && !cau_node_was_updated(core, node) &&
         !is_any_node_broken(core)) {
         return CAU_RETRY_ACTIVE;

@@ -275,7 +275,7 @@ void cau_incidents_on_install(const struct cau_incidents *store, uint32_t node, 
         mark->cause.why = CAU_WHY_UNCHECKED;
         mark->has_fix = true;
         mark->undo_begun = mark->undo_automatic = false;
-        store->suspects[update].rejected = false;
+        store->suspects[update].rejected = store->suspects[update].singled_out = false;
     }
     cau_incidents_set_state(store, node, update, CAU_SUSPECT_INSTALLED);
 }
@@ -306,10 +306,13 @@ void cau_incidents_on_use(const struct cau_incidents *store, const struct cau_in
 void cau_incidents_keep(const struct cau_incidents *store, const struct cau_keep *keep,
                         const struct cau_guid *own_run)
 {
-    for (uint32_t update = 0; update < store->update_count; update++) {
+    bool is_valid = keep->count > 0 && cau_keep_find_unknown(store, keep) == NULL;
+    for (uint32_t update = 0; is_valid && update < store->update_count; update++) {
         const struct cau_incident *incident = cau_incident_of(store, update);
-        bool releases = incident != NULL && cau_keep_releases(store, keep, update) &&
-                        (own_run == NULL || !cau_guid_equal(incident->run, *own_run));
+        bool applies =
+            incident != NULL && (own_run == NULL || !cau_guid_equal(incident->run, *own_run));
+        bool releases = applies && cau_keep_releases(store, keep, update);
+        store->suspects[update].singled_out |= applies && !releases;
         for (uint32_t node = 0; releases && node < store->node_count; node++) {
             cau_incidents_release(store, node, update);
         }

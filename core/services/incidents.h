@@ -35,7 +35,8 @@ struct cau_suspect {
     uint8_t incident; /* 1 + its index; 0: the update is no suspect */
     bool used;        /* by what has failed */
     bool former;      /* it was a likely culprit of an incident that has ended */
-    bool rejected;    /* a person has undone it, so only a person releases it [SPEC 10.5] */
+    bool rejected;    /* a person has undone it [SPEC 10.5] */
+    bool singled_out; /* a person has kept it, or selected what to undo, so no run tries it */
 };
 
 struct cau_mark {
@@ -121,7 +122,8 @@ struct cau_keep {
     const void *ctx;
 };
 
-/* Releases each suspect that cau_keep_releases() accepts, except those of `own_run` (or NULL). */
+/* Releases each suspect that cau_keep_releases() accepts, and singles out the others. Ignores the
+ * suspects of `own_run` (or NULL). */
 void cau_incidents_keep(const struct cau_incidents *store, const struct cau_keep *keep,
                         const struct cau_guid *own_run);
 
@@ -179,12 +181,14 @@ uint8_t cau_mark_get_checks(const struct cau_incidents *store, uint32_t node);
 void cau_mark_fill_facts(const struct cau_incidents *store, uint32_t node,
                          struct cau_node_facts *facts);
 
-/* The suspects that auto_rollback tries next [SPEC 10.9]. */
+/* The suspects that a run tries next [SPEC 10.9]. */
 struct cau_retry {
     const struct cau_incident *incident; /* NULL: none */
     bool likely;                         /* its likely culprits too */
+    bool culprits_gone;                  /* at least half of those are replaced or withdrawn */
+    bool auto_rollback;                  /* the run has that option */
 };
-struct cau_retry cau_incidents_choose_retry(const struct cau_incidents *store);
+struct cau_retry cau_incidents_choose_retry(const struct cau_incidents *store, bool auto_rollback);
 
 /* Sets the facts about suspects in an update that `node` is offered. `node` is CAU_NO_NODE if it
  * has no mark, and `update` is update_count if the store does not know it. */

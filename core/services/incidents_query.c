@@ -149,46 +149,58 @@ void cau_mark_fill_facts(const struct cau_incidents *store, uint32_t node,
     facts->fix_installed = mark->has_fix && facts->suspects != CAU_SUSPECTS_UNDOING;
 }
 
-/* Has some node a later version of the suspect, or is it no longer offered there? */
-static bool is_gone(const struct cau_incidents *store, uint32_t update)
+/* Returns the last state, in their order, that the suspect has reached on any node. */
+static enum cau_suspect_state furthest_state(const struct cau_incidents *store, uint32_t update)
 {
+    enum cau_suspect_state furthest = CAU_SUSPECT_NONE;
     for (uint32_t node = 0; node < store->node_count; node++) {
-        if (cau_suspect_state(store, node, update) >= CAU_SUSPECT_REPLACED) {
-            return true;
-        }
+        enum cau_suspect_state state = cau_suspect_state(store, node, update);
+        furthest = state > furthest ? state : furthest;
     }
-    return false;
+    return furthest;
+}
+
+/* Returns whether a run may try a suspect of retry.incident. If a person has undone it, or would
+ * have to undo a failed try, the culprit must probably be gone [SPEC 10.5, 10.9]. */
+static bool may_try(const struct cau_incidents *store, struct cau_retry retry, uint32_t update)
+{
+    const struct cau_suspect *suspect = &store->suspects[update];
+    return !suspect->singled_out && ((retry.auto_rollback && !suspect->rejected) ||
+                                     (retry.culprits_gone && retry.incident->failures > 0 &&
+                                      furthest_state(store, update) == CAU_SUSPECT_UNDONE));
 }
 
 /* A try must be able to teach something. That of the likely culprits does so only if the cause is
  * in doubt, or if the culprit is as likely to be gone as not. */
 static struct cau_retry choose_in(const struct cau_incidents *store,
-                                  const struct cau_incident *incident)
+                                  const struct cau_incident *incident, bool auto_rollback)
 {
-    uint32_t others = 0, likely = 0, likely_gone = 0;
+    uint32_t left = 0, gone = 0, others = 0, likely = 0;
     for (uint32_t update = 0; update < store->update_count; update++) {
-        if (cau_incident_of(store, update) != incident || store->suspects[update].rejected) {
-            continue;
-        }
-        if (cau_suspect_is_likely(store, update)) {
-            (*(is_gone(store, update) ? &likely_gone : &likely))++;
-        } else {
-            others += !is_gone(store, update);
+        if (cau_incident_of(store, update) == incident && cau_suspect_is_likely(store, update)) {
+            (*(furthest_state(store, update) >= CAU_SUSPECT_REPLACED ? &gone : &left))++;
         }
     }
-    bool are_due = likely > 0 && (is_doubtful(incident) || likely_gone >= likely);
-    bool are_next = others == 0 || incident->narrowed;
-    return (struct cau_retry){others > 0 || are_due ? incident : NULL, are_due && are_next};
+    struct cau_retry retry = {incident, false, gone > 0 && gone >= left, auto_rollback};
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        if (cau_incident_of(store, update) == incident && may_try(store, retry, update) &&
+            furthest_state(store, update) < CAU_SUSPECT_REPLACED) {
+            (*(cau_suspect_is_likely(store, update) ? &likely : &others))++;
+        }
+    }
+    bool are_due = likely > 0 && (is_doubtful(incident) || retry.culprits_gone);
+    retry.likely = are_due && (others == 0 || incident->narrowed);
+    return others > 0 || are_due ? retry : (struct cau_retry){0};
 }
 
-struct cau_retry cau_incidents_choose_retry(const struct cau_incidents *store)
+struct cau_retry cau_incidents_choose_retry(const struct cau_incidents *store, bool auto_rollback)
 {
     struct cau_retry retry = {0};
     for (uint32_t i = CAU_INCIDENTS_MAX; i-- > 0 && retry.incident == NULL;) {
         const struct cau_incident *incident = &store->list[i];
         if (incident->cause.why != CAU_WHY_NONE && incident->cause.why != CAU_WHY_UNCHECKED &&
             incident->failures < CAU_FAILURES_MAX) {
-            retry = choose_in(store, incident);
+            retry = choose_in(store, incident, auto_rollback);
         }
     }
     return retry;
@@ -219,6 +231,7 @@ void cau_incidents_judge_offer(const struct cau_incidents *store, struct cau_ret
         ret->on_trial |= other != node && state <= CAU_SUSPECT_UNFINISHED && !is_rejected;
     }
     ret->marked_at = ret->suspect && since != CAU_NEVER ? since : 0;
-    ret->retry = ret->suspect && incident != NULL && incident == retry.incident && !is_rejected &&
+    ret->retry = ret->suspect && incident != NULL && incident == retry.incident &&
+                 may_try(store, retry, update) &&
                  (retry.likely || !cau_suspect_is_likely(store, update));
 }

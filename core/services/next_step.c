@@ -57,9 +57,9 @@ bool cau_suspect_is_tried_next(const struct cau_incidents *store, struct cau_ret
 }
 
 /* The unlikely suspects that remain after their try need a likely one, so they cannot be tried. */
-static bool has_try_due(const struct cau_incidents *store, uint32_t node)
+static bool has_try_due(const struct cau_incidents *store, uint32_t node, bool auto_rollback)
 {
-    const struct cau_retry retry = cau_incidents_choose_retry(store);
+    const struct cau_retry retry = cau_incidents_choose_retry(store, auto_rollback);
     bool is_due = retry.incident != NULL && (retry.likely || !retry.incident->narrowed);
     for (uint32_t update = 0; is_due && update < store->update_count; update++) {
         if (cau_suspect_is_tried_next(store, retry, node, update)) {
@@ -76,8 +76,7 @@ enum cau_next_run cau_mark_next_run(const struct cau_incidents *store, uint32_t 
         return CAU_NEXT_RUN_AFTER_FAILED_ROLLBACK;
     }
     if (cau_mark_is_rolled_back(store, node) && !has_failed_since_rollback(store, node)) {
-        bool tries =
-            situation->auto_rollback && !situation->run_was_idle && has_try_due(store, node);
+        bool tries = !situation->run_was_idle && has_try_due(store, node, situation->auto_rollback);
         return tries ? CAU_NEXT_RUN_TRIES : CAU_NEXT_RUN_WITH_NEWER;
     }
     /* No run drains a node only to bring the service, so another run alone might change nothing. */

@@ -40,7 +40,7 @@ enum cau_next_run cau_mark_next_run(const struct cau_incidents *store, uint32_t 
 /* Has a rollback on the node undone other suspects, and passed over this one? */
 bool cau_suspect_was_passed_over(const struct cau_incidents *store, uint32_t node, uint32_t update);
 
-/* Would the next run try this suspect on the node, if it had auto_rollback? */
+/* Would the next run try this suspect on the node? */
 bool cau_suspect_is_tried_next(const struct cau_incidents *store, struct cau_retry retry,
                                uint32_t node, uint32_t update);
 

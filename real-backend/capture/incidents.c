@@ -57,6 +57,7 @@ void capture_put_suspect(struct json_writer *json, const struct marks *marks, ui
     json_put_uint(json, "incident", suspect->incident - 1u);
     json_put_bool(json, "likely", suspect->used);
     json_put_bool(json, "rejected", suspect->rejected);
+    json_put_bool(json, "singled_out", suspect->singled_out);
     put_nodes(json, marks, update, true);
     put_nodes(json, marks, update, false);
 }

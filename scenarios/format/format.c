@@ -404,6 +404,7 @@ static const struct scn_row update_rows[] = {
      ARRAY(scenario_update, undone_on, undone_on_count)},
     KEY(scenario_update, former_suspect, BOOL, NO),
     KEY(scenario_update, rejected, BOOL, NO),
+    KEY(scenario_update, singled_out, BOOL, NO),
 };
 static const struct scn_table updates = {
     ROWS("update", update_rows, scenario_update), .ref = SCN_REF_UPDATE, .expands = true,

@@ -185,20 +185,33 @@ static enum sim_exemption exempt_if_earlier(const struct sim_checker *c, uint32_
                      EXEMPT_EARLIER_CAUSE);
 }
 
-/* With auto_rollback, a suspect gets at most two further tries, and one for each run [SPEC 10.9].
- */
+/* Returns whether a likely culprit is neither installed nor offered on the node. */
+static bool is_culprit_gone(const struct sim_checker *c, const struct sim_world *world, uint32_t n)
+{
+    bool is_gone = false;
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        is_gone |= sim_world_is_likely_culprit(world, u) &&
+                   !sim_world_update_installed(world, n, u) &&
+                   !sim_world_update_offered(world, n, u);
+    }
+    return is_gone;
+}
+
+/* A suspect gets at most two further tries, and one for each run. Without auto_rollback, or after a
+ * person's rollback, a likely culprit must be gone first [SPEC 10.9]. */
 static bool use_try(struct sim_checker *c, const struct sim_world *world,
                     const struct sim_event *event)
 {
     struct known_harm *harm = &c->harms[event->value];
-    if (!policy_of(c, event->coordinator)->auto_rollback ||
+    bool is_due = harm->undone && is_culprit_gone(c, world, event->node);
+    if (!(is_due || policy_of(c, event->coordinator)->auto_rollback) ||
         !is_suspect_anywhere(c, world, event->value)) {
         if (!harm->was_suspect) { /* one that this run has acquitted is no new update */
             c->nodes[event->node].got_new_at = c->any_marked ? event->at : 0;
         }
         return false;
     }
-    if (harm->by_person) {
+    if (harm->by_person && !is_due) {
         return false;
     }
     if (harm->undone && c->run.lockings == 1 && !was_released(c, event->value) &&

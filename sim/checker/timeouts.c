@@ -57,7 +57,7 @@ static cau_msec state_limit(const struct sim_checker *c, struct cau_policy polic
                             times(2, cau_msec_add(p->resume_limit_ms, recovery_wait)));
     case CAU_NODE_SCANNING:
         /* It is repeated when a try begins, and when that is empty [SPEC 10.9]. */
-        return (c->any_marked && p->auto_rollback ? 3 : 1) * plugins * p->scan_limit_ms;
+        return (c->any_marked ? 3 : 1) * plugins * p->scan_limit_ms;
     case CAU_NODE_RESCANNING:
         return plugins * p->scan_limit_ms + p->install_limit_ms;
     case CAU_NODE_STAGING:

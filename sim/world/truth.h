@@ -502,6 +502,7 @@ struct sim_world {
     uint32_t marked_nodes;
     bool has_suspects;      /* or has had them */
     bool retries_likely;    /* struct cau_retry, as of the latest scan */
+    bool culprits_gone;     /* likewise */
     uint8_t retry_incident; /* 1 + its index, or 0 */
     bool score_withdrawn;   /* a replica's stop has just begun, and its agent does that first */
     bool has_replicas, has_unmanaged, any_stranded, any_migration_failed;

@@ -173,6 +173,29 @@ static void step_mixes_try(void *state, const struct cau_event *event, struct ca
     }
 }
 
+/* The core takes every suspect for one whose try is due. */
+static void step_tries_early(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    struct cau_event changed = *event;
+    struct cau_update updates[16];
+    if (event->kind == CAU_EV_RESULT && event->result.update_count <= 16) {
+        for (uint32_t i = 0; i < event->result.update_count; i++) {
+            updates[i] = event->result.updates[i];
+            updates[i].retry |= updates[i].undone;
+        }
+        changed.result.updates = updates;
+    }
+    cau_step(state, &changed, ret);
+    for (uint32_t i = 0; i < ret->count; i++) {
+        struct cau_action *action = &ret->list[i];
+        bool asks_plugin = action->kind == CAU_ACT_SCAN || action->kind == CAU_ACT_STAGE ||
+                           action->kind == CAU_ACT_INSTALL;
+        if (asks_plugin && (action->mode & CAU_ALLOW_RETRY)) {
+            action->mode = CAU_ALLOW_ALL;
+        }
+    }
+}
+
 static void step_no_lock(void *state, const struct cau_event *event, struct cau_actions *ret)
 {
     struct cau_event changed = *event;
@@ -595,6 +618,7 @@ const struct mutant mutants[] = {
     {"stops for one failed monitor", "S78", init, step_blames_monitor, false},
     {"directs services to any node", "S79", init, step_directs_to_first_node, false},
     {"tries suspects together with new updates", "S89", init, step_mixes_try, false},
+    {"tries an undone suspect before its fix", "S62", init, step_tries_early, false},
     {"blind to unfinished packages", "S101", init, step_no_unfinished, false},
     {"begins while a service keeps failing", "S102", init_allows_failing, step, false},
     {"soaks only nodes", "S90", init, step_no_services, false},

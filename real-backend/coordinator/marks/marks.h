@@ -6,7 +6,8 @@
  *     {"version": 1, "rollback": "RUNID NODE...", "selection": "Query=...;Exclude=...",
  *      "approved": "DIGEST", "plan": "DIGEST", "former": "NAME=VERSION...",
  *      "incidents": [{CAUSE, "run", "since", "failures", "doubtful", "narrowed", "ruled_out"}],
- *      "updates": [{"plugin", "id", "name", "version", "incident", "used", "rejected"}],
+ *      "updates": [{"plugin", "id", "name", "version", "incident", "used", "rejected",
+ *                   "singled_out"}],
  *      "marks": [{"node", CAUSE, "run", "since", "has_fix", "undo_begun", "undo_automatic",
  *                 "unknown", "baseline", "states", "also_failed": "NAME...",
  *                 "also_unpromoted": "NAME...", "unscored": "NAME..."}]}

@@ -117,6 +117,13 @@ static void set_mark(struct real_backend *backend, const struct cau_mark_change 
         mark_record_failures(mark, &guard);
     }
     add_suspects(backend, mark, incident, change);
+    /* A suspect that Query leaves installed is acquitted next, or else is the culprit. */
+    bool has_query = strcasestr(wire_text(backend->options.selection), "Query=") != NULL;
+    for (uint32_t i = 0; has_query && i < marks->update_count; i++) {
+        enum cau_suspect_state state = cau_suspect_state(marks->store, mark->index, i);
+        marks->store->suspects[i].singled_out |=
+            state != CAU_SUSPECT_NONE && state < CAU_SUSPECT_UNDONE;
+    }
 }
 
 static void apply_change(struct real_backend *backend, const struct cau_mark_change *change)

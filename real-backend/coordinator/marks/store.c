@@ -56,9 +56,13 @@ static bool parse_update(struct marks *marks, const cJSON *json, size_t incident
     bool rejected = json_get(json, "rejected") != NULL
                         ? json_get_bool(json, "rejected")
                         : marks->store->list[incident].cause.why == CAU_WHY_ROLLED_BACK;
+    /* Up to 0.8.0, the marks do not show whether a person's rollback had a Query. */
+    bool singled_out =
+        json_get(json, "singled_out") != NULL ? json_get_bool(json, "singled_out") : rejected;
     marks->store->suspects[count] = (struct cau_suspect){.incident = (uint8_t)(1 + incident),
                                                          .used = json_get_bool(json, "used"),
-                                                         .rejected = rejected};
+                                                         .rejected = rejected,
+                                                         .singled_out = singled_out};
     return true;
 }
 
@@ -278,6 +282,9 @@ static void put_update(struct json_writer *json, const struct suspect *update,
     json_put_uint(json, "incident", suspect->incident - 1u);
     json_put_if_true(json, "used", suspect->used);
     json_put_bool(json, "rejected", suspect->rejected);
+    if (suspect->rejected || suspect->singled_out) {
+        json_put_bool(json, "singled_out", suspect->singled_out);
+    }
     json_end(json);
 }
 

@@ -222,7 +222,8 @@ static void judge_offers(struct real_backend *backend, struct op *op)
     struct marks *marks = real_view_marks(backend->view);
     const char *plugin = plugin_of(backend, op);
     record_offers(backend, op);
-    struct cau_retry retry = cau_incidents_choose_retry(marks_store(marks));
+    struct cau_retry retry =
+        cau_incidents_choose_retry(marks_store(marks), backend->options.plan->policy.auto_rollback);
     for (struct cau_update *update = op->updates; update < op->updates + op->update_count;
          update++) {
         const struct wire_update *offer =

@@ -33,11 +33,11 @@ static bool has_several_packages(const struct marks *marks, const struct mark *m
     return names.count > 1;
 }
 
-/* Lists the suspects that the next run would try on the node, if it has auto_rollback. */
+/* Lists the suspects that the next run would try on the node. */
 static void list_next_try(const struct marks *marks, const struct cau_incidents *store,
-                          const struct mark *mark, struct strv *ret)
+                          const struct mark *mark, bool auto_rollback, struct strv *ret)
 {
-    const struct cau_retry retry = cau_incidents_choose_retry(store);
+    const struct cau_retry retry = cau_incidents_choose_retry(store, auto_rollback);
     for (uint32_t i = 0; i < marks->update_count; i++) {
         if (cau_suspect_is_tried_next(store, retry, mark->index, i)) {
             strv_add(ret, marks->updates[i].id);
@@ -52,10 +52,10 @@ static void list_worth_trying(const struct marks *marks, const struct mark *mark
     CAU_OWNED struct cau_suspect *suspects = xcalloc(store.update_count + 1, sizeof *suspects);
     for (uint32_t i = 0; i < store.update_count; i++) {
         suspects[i] = store.suspects[i];
-        suspects[i].rejected = false;
+        suspects[i].rejected = suspects[i].singled_out = false;
     }
     store.suspects = suspects;
-    list_next_try(marks, &store, mark, ret);
+    list_next_try(marks, &store, mark, true, ret);
 }
 
 /* ---- the rollback ---- */
@@ -202,7 +202,8 @@ static void advise_update(const struct adviser *adviser, const struct mark *mark
         extra = strv_join(&mark->moves, "; crm_resource --clear ");
     } else if (step == CAU_ADVICE_TRY_AGAIN) {
         STRV tried = {0};
-        list_next_try(adviser->marks, adviser->marks->store, mark, &tried);
+        list_next_try(adviser->marks, mark->store, mark, describe(adviser, mark).auto_rollback,
+                      &tried);
         detail = marks_join_ids(&tried);
     } else if (has_failed_since) {
         detail = xstrdup("; a service has failed since the rollback");
@@ -216,8 +217,7 @@ static const char *name_of(const struct suspect *suspect)
     return *suspect->name != '\0' ? suspect->name : suspect->id;
 }
 
-/* Advises the tries that no run makes by itself: it lacks auto_rollback, or two have failed
- * [SPEC 10.5, 10.9]. */
+/* Advises the tries that no run makes by itself yet, or any more [SPEC 10.5, 10.9]. */
 static void advise_decision(const struct adviser *adviser, const struct mark *mark)
 {
     const struct marks *marks = adviser->marks;

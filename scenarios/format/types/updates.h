@@ -75,7 +75,7 @@ struct scenario_update {
     uint8_t undo;    /* enum scenario_undo */
     bool fails_gate; /* an outside gate stops the run for a node that has it */
     bool suspect;    /* of the marks that nodes have at the start */
-    bool likely, former_suspect, rejected;
+    bool likely, former_suspect, rejected, singled_out;
     uint32_t incident;      /* of a suspect: its index */
     uint32_t *installed_on; /* if this and the next are empty, mark_state decides */
     uint32_t installed_on_count;

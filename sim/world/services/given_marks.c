@@ -54,6 +54,7 @@ static void add_given_suspects(struct sim_world *w, uint32_t update)
     const struct scenario_update *given = &s->updates[update];
 
     suspects(w)[update].used = given->likely;
+    suspects(w)[update].singled_out = given->singled_out;
     /* Without a list of incidents, only the marks show that a person has asked for the rollback. */
     suspects(w)[update].rejected =
         given->rejected ||

@@ -321,10 +321,12 @@ void sim_marks_on_scan(struct sim_world *w, const struct op *o)
             sim_touch(w, o->node);
         }
     }
-    struct cau_retry retry = cau_incidents_choose_retry(&store);
+    struct cau_retry retry = cau_incidents_choose_retry(
+        &store, w->scenario->coordinators[o->coordinator].options.policy.auto_rollback);
 
     w->retry_incident = retry.incident != NULL ? (uint8_t)(1 + (retry.incident - store.list)) : 0;
     w->retries_likely = retry.likely;
+    w->culprits_gone = retry.culprits_gone;
 }
 
 static void judge_offer(const struct sim_world *w, const struct op *o, uint32_t update,
@@ -332,7 +334,8 @@ static void judge_offer(const struct sim_world *w, const struct op *o, uint32_t 
 {
     const struct cau_incidents store = sim_incidents(w);
     const struct cau_retry retry = {
-        w->retry_incident != 0 ? &store.list[w->retry_incident - 1] : NULL, w->retries_likely};
+        w->retry_incident != 0 ? &store.list[w->retry_incident - 1] : NULL, w->retries_likely,
+        w->culprits_gone, w->scenario->coordinators[o->coordinator].options.policy.auto_rollback};
     const struct cau_keep keep = describe_keep(w, o->coordinator);
     /* A dry run stores no release. */
     bool released = w->scenario->coordinators[o->coordinator].options.what_if &&

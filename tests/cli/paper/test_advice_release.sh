@@ -2,7 +2,7 @@
 # The advice while suspects are undone and withheld.
 . tests/cli/paper_undo.sh
 
-echo "the newer tls is innocent: releasing app is advised once, and not after it has failed"
+echo "the newer tls is innocent: app is tried once on the marked node, and not after it has failed"
 cluster_with_undo 2
 offer 2 2
 breaks 2 n1
@@ -10,14 +10,15 @@ night 1 --profile "$tmp/profile.json" --node-order n1,n2
 followed ROLL_BACK "$tmp/out" 0
 offer 2 3
 followed AFTER_ROLLBACK_OF_SEVERAL "$tmp/out.followed" 1
+versions_are app '2 1'
+followed ROLL_BACK "$tmp/out.followed.followed" 0
+night 1 --profile "$tmp/profile.json" --node-order n1,n2
+versions_are app '1 1'
+versions_are tls '3 3'
 ends 0 status root@n1
 printed '^Updated  *n2: BEHIND.*(LeftOut)'
 printed '^Left out .*n2: .*app=2'
 printed '^n2  *online  *behind '
-followed KEEP_SUSPECTS "$tmp/out" 1
-versions_are app '2 1'
-followed ROLL_BACK "$tmp/out.followed" 0
-ends 0 status root@n1
 not_printed '^Next .*--keep-suspects tls'
 
 echo "a later run with other updates is not what a rollback undoes"
@@ -54,7 +55,7 @@ ends 0 status root@n1
 followed RETRY_SUSPECTS "$tmp/out" 0
 versions_are app '2 2'
 
-echo "with --auto-rollback, a try that is due needs only the next run"
+echo "a try that is due needs only the next run"
 cluster_with_undo 1
 offer 3 3
 # The marks that 0.5.0 has left after several bad nights. tls 2 has been replaced since.
@@ -63,11 +64,11 @@ marks=$(echo "{\"version\": 1, \"updates\": $updates,
     \"marks\": [{\"node\": \"n1\", \"reason\": \"ServiceFailed\", \"service\": \"web\", \"states\": \"uuu\"}]}" | base64 -w0)
 night 0 --cau-plugin-arguments Query=none
 crm_attribute --set-name caucus-lock --id caucus-lock-marks --name caucus-marks --update "$marks"
-night 1
+night 0 --cau-plugin-arguments Query=tls
 versions_are app 1
 versions_are tls 3
 touch "$paper/n1/offline"
-night 1 --auto-rollback
+night 1
 rm "$paper/n1/offline"
 not_printed '^Next .*-suspects'
 followed TRY_AGAIN "$tmp/out" 0

@@ -71,13 +71,16 @@ static void begin(const char *used, bool doubtful)
     }
 }
 
+static bool auto_rollback = true; /* of the run that is offered the suspects */
+
 static const char *list(uint32_t node, bool retried)
 {
     static char text[UPDATES + 1];
     char *end = text;
     for (uint32_t i = 0; i < UPDATES; i++) {
         struct cau_update update = {0};
-        cau_incidents_judge_offer(&store, cau_incidents_choose_retry(&store), node, i, &update);
+        cau_incidents_judge_offer(&store, cau_incidents_choose_retry(&store, auto_rollback), node,
+                                  i, &update);
         if (retried ? update.retry && cau_suspect_state(&store, 0, i) == CAU_SUSPECT_UNDONE
                     : update.suspect) {
             *end++ = (char)('a' + i);
@@ -260,6 +263,37 @@ static void test_manual_rollback_stands(void)
     WITHHELD("abcd");
 }
 
+/* [SPEC 10.9] */
+static void test_try_after_fix(void)
+{
+    for (int i = 0; i < 3; i++) {
+        is_automatic = i == 0;
+        auto_rollback = i == 1;
+        begin("ab", true);
+        RETRIED("");
+        set(0, "a", CAU_SUSPECT_REPLACED);
+        RETRIED("cd");
+        set(0, "cd", CAU_SUSPECT_INSTALLED);
+        apply(0, CAU_MARK_ACQUIT, "", false);
+        RETRIED("b");
+        fail_with("b", false);
+        RETRIED("");
+    }
+    is_automatic = auto_rollback = true;
+}
+
+/* No try can show that what the person has seen is cured. */
+static void test_no_try_without_failure(void)
+{
+    memset(&data, 0, sizeof data);
+    is_automatic = false;
+    apply(0, CAU_MARK_ROLL_BACK, "ab", false);
+    is_automatic = true;
+    set(0, "ab", CAU_SUSPECT_UNDONE);
+    set(0, "a", CAU_SUSPECT_REPLACED);
+    RETRIED("");
+}
+
 static uint32_t next_letter(const void *ctx, uint32_t update)
 {
     (void)ctx;
@@ -304,14 +338,28 @@ static void test_keep_suspects(void)
     CU_ASSERT_EQUAL(cau_suspect_state(&store, 0, 1), CAU_SUSPECT_NONE);
 }
 
+static void test_kept_suspects_are_not_tried(void)
+{
+    char first[] = "a", second[] = "b", *names[] = {first, second};
+    begin("", false);
+    cau_incidents_keep(&store, &(struct cau_keep){names, 2, has_letter, NULL}, NULL);
+    cau_incidents_settle(&store);
+    set(0, "a", CAU_SUSPECT_REPLACED);
+    RETRIED("");
+}
+
 static const struct unit_test tests[] = {
+    {"any run tries the others once the culprit is replaced", test_try_after_fix},
+    {"a rollback without a known failure is followed by no try", test_no_try_without_failure},
+    {"what keep_suspects names is not tried", test_kept_suspects_are_not_tried},
     {"a rollback undoes a replaced suspect only if it would return", test_what_is_undone},
     {"keep_suspects releases the other suspects of earlier runs", test_keep_suspects},
     {"the suspects that the service does not use are tried first", test_others_go_first},
     {"likely culprits are tried once half of them are gone", test_half_must_be_gone},
     {"a doubtful incident has one try at once", test_doubt_has_one_try},
     {"after two failed tries nothing is tried", test_two_failed_tries},
-    {"what a person has undone is not tried, and stays withheld", test_manual_rollback_stands},
+    {"what a person has undone is not tried at once, and stays withheld",
+     test_manual_rollback_stands},
     {"only the failed service acquits for all nodes", test_acquittal_is_shared},
     {"a node acquits no other that needs more evidence", test_weaker_evidence_is_not_shared},
     {"likely culprits stay withheld after their incident", test_culprits_are_remembered},

@@ -38,8 +38,8 @@ static struct cau_update offer(struct marks *marks, const char *node,
                                const struct wire_update *update)
 {
     struct cau_update result = {0};
-    marks_judge_offer(marks, cau_incidents_choose_retry(marks_store(marks)), node, "apt", update,
-                      &result);
+    marks_judge_offer(marks, cau_incidents_choose_retry(marks_store(marks), true), node, "apt",
+                      update, &result);
     return result;
 }
 

@@ -203,6 +203,28 @@ static void test_rollback(void)
     }
 }
 
+static void test_others_return_after_fix(void)
+{
+    for (const struct row *row = rows; !row->dead; row++) {
+        if (!is_primitive(row)) {
+            struct result r = simulate_row(row, ",{'id':'tls'}" FIX, ROLLBACK);
+
+            expect(row, &r, "-S-SSS", r.fixed == 5 && r.marked == 0);
+        }
+    }
+}
+
+/* Only the innocent update is replaced, so the try installs the bad one, on the marked node. */
+static void test_failed_try_stays_on_its_node(void)
+{
+    for (const struct row *row = rows; !row->dead; row++) {
+        struct result r = simulate_row(
+            row, ",{'id':'tls'},{'id':'tls3','replaces':['tls'],'appears':'3d'}", ROLLBACK);
+
+        expect(row, &r, "-S----", r.harmed <= row->reached && r.marked > 0);
+    }
+}
+
 static void test_rollback_fails(void)
 {
     static const struct row hopeless[] = {
@@ -293,6 +315,8 @@ static void test_release(void)
 }
 
 static const struct unit_test tests[] = {
+    {"after a rollback and the fix, the other updates return", test_others_return_after_fix},
+    {"a try that fails reaches no further node", test_failed_try_stays_on_its_node},
     {"a bad update stays where the first run left it", test_no_spread},
     {"whenever the coordinator dies", test_coordinator_dies},
     {"a fixed version reaches all nodes", test_later_version},
