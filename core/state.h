@@ -88,7 +88,7 @@ enum cau_restart_for {
 enum cau_watch {
     CAU_WATCH_OFF,     /* it is unchanged, or being worked on */
     CAU_WATCH_ON,      /* its present boot must last */
-    CAU_WATCH_RESTED,  /* nobody has watched it since the last window, so any boot will do */
+    CAU_WATCH_RESTED,  /* nobody has watched it since the last window */
     CAU_WATCH_AWAY,    /* it is watched again once it is back in service */
     CAU_WATCH_CRASHED, /* it has failed for going down, and its return is waited for */
     CAU_WATCH_LOST,    /* that wait has timed out */

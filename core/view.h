@@ -129,7 +129,7 @@ struct cau_node_facts {
     bool fencing_failed;     /* it is not clean, and the latest attempt to fence it has failed */
     bool blocked;            /* a service has failed on it, and Pacemaker waits for a cleanup */
     bool inhibited;          /* a program on it blocks a shutdown [SPEC 2.16] */
-    uint8_t zero[1];         /* in place of padding: facts are compared as bytes */
+    bool follows_shutdown;   /* its own records show that its previous boot ended orderly */
 };
 
 /* Returns whether the node has a former primary, whose last writes may exist only there. */

@@ -140,6 +140,7 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, still_behind, BOOL),
     PLAIN(struct cau_node_facts, old_kernel, BOOL),
     PLAIN(struct cau_node_facts, shut_down, BOOL),
+    PLAIN(struct cau_node_facts, follows_shutdown, BOOL),
     WORD(struct cau_node_facts, mark, reason),
     PLAIN(struct cau_node_facts, mark_service, UINT),
     PLAIN(struct cau_node_facts, mark_checks, UINT),

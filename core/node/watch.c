@@ -188,13 +188,15 @@ static bool is_unclean_member(const struct cau_node *node)
 static void judge_presence(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     enum cau_watch watch = (enum cau_watch)node->stored.watch;
-    bool found_down = (watch == CAU_WATCH_RESTED || was_started_again(node)) &&
-                      node->epoch.doubt == CAU_DOUBT_DOWN;
-    bool booted = (watch == CAU_WATCH_ON || found_down) && has_booted(node);
-    bool left = (watch == CAU_WATCH_ON || watch == CAU_WATCH_RESTED) && !is_in_cluster(node);
+    bool is_expected = watch == CAU_WATCH_ON || watch == CAU_WATCH_RESTED;
+    bool found_down = was_started_again(node) && node->epoch.doubt == CAU_DOUBT_DOWN;
+    bool booted = (is_expected || found_down) && has_booted(node);
+    bool left = is_expected && !is_in_cluster(node);
+    /* Between two windows, another run may have restarted it, which `shut_down` need not show. */
+    bool restarted = booted && watch == CAU_WATCH_RESTED && node->facts.follows_shutdown;
     /* A shutdown does not undo a fencing that came before it in the same absence. */
-    bool is_orderly =
-        node->facts.shut_down && !(node->local.fenced && node->facts.fenced_at >= core->own_start);
+    bool is_orderly = (node->facts.shut_down || restarted) &&
+                      !(node->local.fenced && node->facts.fenced_at >= core->own_start);
     if ((booted || (left && !is_unclean_member(node))) && is_orderly) {
         cau_emit_status(core, ret, node, node->state, CAU_WHY_SHUT_DOWN, false);
         set_watch(core, node, CAU_WATCH_AWAY);

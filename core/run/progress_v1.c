@@ -54,10 +54,9 @@ static enum cau_watch convert_watch(const struct cau_node *node, uint16_t flags)
     if (!(flags & V1_BEGUN) || node->status == CAU_STATUS_NONE) {
         return CAU_WATCH_OFF;
     }
-    if (node->status == CAU_STATUS_SUCCEEDED) {
-        return CAU_WATCH_RESTED;
-    }
-    return node->taken_succeeded + node->restarts > 0 ? CAU_WATCH_AWAY : CAU_WATCH_OFF;
+    bool changed =
+        node->status == CAU_STATUS_SUCCEEDED || node->taken_succeeded + node->restarts > 0;
+    return changed ? CAU_WATCH_AWAY : CAU_WATCH_OFF;
 }
 
 struct cau_node_stored cau_convert_v1_flags(const struct cau_node *node, uint16_t flags)

@@ -3,7 +3,6 @@
 #include "core/run/run.h"
 
 #include <assert.h>
-#include <string.h>
 
 /* Debian's Pacemaker is stopped from its unpacking until it is configured, and hundreds of packages
  * may come between the two [SPEC 3.2]. */
@@ -52,7 +51,6 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
         node->score_due_at = core->now + cau_msec_min((cau_msec)facts->replica_monitor_s * 1000,
                                                       core->plan.policy.recover_limit_ms);
     }
-    memset(node->facts.zero, 0, sizeof node->facts.zero); /* the digest covers it */
     core->unclean_count += !facts->clean;
     core->degraded_count += !facts->storage_ok;
     core->sbd_lost_count += facts->sbd_lost && facts->member;

@@ -41,7 +41,7 @@ struct seen {
     struct measurements measurements;
     uint64_t boot_id, lock_mark, seen_epoch;
     struct departure departure;
-    bool kernel_waits, old_kernel;
+    bool kernel_waits, old_kernel, follows_shutdown;
     bool up, looked, resolved, has_snapshot, chosen, spare;
     bool late;          /* it has not answered the last OBSERVE yet */
     bool pending;       /* an installation or script of ours has no result yet */
@@ -248,6 +248,7 @@ static void take_node(struct seen *seen, const struct wire_node *node, cau_msec 
     seen->kernel_failed = node->kernel_failed;
     seen->kernel_waits = *wire_text(node->waiting_kernel) != '\0';
     seen->old_kernel = node->old_kernel;
+    seen->follows_shutdown = node->follows_shutdown;
     departure_on_boot(&seen->departure, boot_id, node->follows_shutdown);
     seen->apart = node->apart;
     seen->lacks_store = node->lacks_store;
@@ -615,6 +616,7 @@ static void join_facts(struct real_view *view, struct cau_view *fresh, cau_msec 
         CAU_OWNED char *work = in != NULL ? guard_find_work(&guard, in->name) : NULL;
         facts->inhibited = facts->reachable && (seen->inhibited || work != NULL);
         facts->shut_down = departure_was_orderly(&seen->departure);
+        facts->follows_shutdown = facts->reachable && seen->follows_shutdown;
         facts->busy = facts->reachable && (seen->busy || seen->pending);
         facts->sbd_lost = is_sbd_lost(view, seen);
         facts->storage_ok = facts->storage_ok && *real_view_storage(view, i) == '\0';

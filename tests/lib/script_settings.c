@@ -55,7 +55,7 @@ static const struct setting settings[] = {
     FACT(standby, &cau_words_standby) FACT(reachable, NULL) FACT(member, NULL) FACT(clean, NULL)
     FACT(startup_done, NULL) FACT(storage_ok, NULL) FACT(maintenance, NULL)
     FACT(restart_needed, NULL) FACT(kernel_failed, NULL) FACT(busy, NULL) FACT(electing, NULL)
-    FACT(inhibited, NULL)
+    FACT(inhibited, NULL) FACT(follows_shutdown, NULL)
     FACT(lacks, &cau_words_reason) FACT(lacks_service, NULL) FACT(refusal, &cau_words_reason)
     FACT(daemons, &cau_words_reason)
     FACT(refusal_service, NULL) FACT(banned_copy, NULL) FACT(ban_due, NULL)
