@@ -14,7 +14,7 @@
 
 #include <stddef.h>
 
-#define CAU_CORE_VERSION     48u /* rises when equal inputs may give other decisions */
+#define CAU_CORE_VERSION     49u /* rises when equal inputs may give other decisions */
 #define CAU_PROGRESS_VERSION 3u  /* the earlier ones can be read too */
 
 struct cau_core;
