@@ -382,8 +382,8 @@ static void warn_of_other_options(const struct run *run, const struct snapshot *
         cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
         run_say(
             run->request,
-            "warning: the run had other options until now. Only those given here apply to the "
-            "remaining nodes, so repeat any site order, exclusions, windows, gates and scripts");
+            "warning: the run had other options until now, which the remaining nodes do not get; "
+            "`caucus continue` would keep its site order, exclusions, windows, gates and scripts");
     }
 }
 
