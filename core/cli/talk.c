@@ -3,11 +3,13 @@
 #include "core/cli/wrap.h"
 #include "core/util/owned.h"
 #include "core/util/plain.h"
+#include "core/util/process.h"
 
 #include <stdio.h>
 
 void cau_talk_begin(void)
 {
+    process_follow_parent();
     cau_plain_stream(&stdout);
     cau_plain_stream(&stderr);
     cau_wrap_stream(&stderr);

@@ -9,7 +9,7 @@
 
 /* First in a program's main: from now on nobody's words on stdout or stderr command a terminal
  * (core/util/plain.h). What is meant to is written to the descriptor. On a terminal, stderr
- * is also wrapped (wrap.h). */
+ * is also wrapped (wrap.h). A program that another of ours has started ends with that one. */
 void cau_talk_begin(void);
 
 /* One sentence; `command` may be "". */

@@ -8,8 +8,36 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+static void end_with(pid_t parent, int signal_number)
+{
+    prctl(PR_SET_PDEATHSIG, signal_number);
+    if (getppid() != parent) { /* it has ended already */
+        raise(signal_number);
+    }
+}
+
+pid_t process_fork(void)
+{
+    fflush(NULL);
+    pid_t parent = getpid(), child = fork();
+    if (child == 0) {
+        end_with(parent, SIGKILL);
+    }
+    return child;
+}
+
+void process_follow_parent(void)
+{
+    const char *parent = getenv(PROCESS_PARENT);
+    if (parent != NULL) {
+        end_with((pid_t)strtol(parent, NULL, 10), SIGTERM);
+        unsetenv(PROCESS_PARENT);
+    }
+}
 
 static int redirect(posix_spawn_file_actions_t *actions, struct process_stream stream, int number)
 {
@@ -57,6 +85,10 @@ pid_t process_start(const struct process *process)
     if (program == NULL) {
         return -errno;
     }
+    if (process->sibling) {
+        CAU_OWNED char *self = xasprintf("%d", (int)getpid());
+        setenv(PROCESS_PARENT, self, 1);
+    }
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     posix_spawn_file_actions_init(&actions);
@@ -70,6 +102,7 @@ pid_t process_start(const struct process *process)
         error = posix_spawnp(&pid, program, &actions, &attributes, (char *const *)process->argv,
                              process->env != NULL ? (char *const *)process->env : environ);
     }
+    unsetenv(PROCESS_PARENT);
     posix_spawn_file_actions_destroy(&actions);
     posix_spawnattr_destroy(&attributes);
     return error == 0 ? pid : -error;

@@ -22,7 +22,7 @@ struct process {
     struct process_stream in, out, err;
     struct process_stream extra; /* PROCESS_FD only: it becomes descriptor `extra_number` */
     int extra_number;
-    bool sibling;  /* the program is in the same directory as this one */
+    bool sibling;  /* the program is in the same directory as this one, and ends with this one */
     bool isolated; /* it leads a new process group, with default signal handling */
 };
 
@@ -31,6 +31,14 @@ pid_t process_start(const struct process *process);
 
 /* The same, with its standard output connected to a pipe that the caller must close. */
 pid_t process_open(const struct process *process, int *ret_output);
+
+/* Forks a child that is killed when this process ends. Buffered output is written first. */
+pid_t process_fork(void);
+
+/* Arranges a SIGTERM for when the parent ends, if the variable has its process id. posix_spawn
+ * cannot do that for a child. */
+#define PROCESS_PARENT "CAUCUS_PARENT_PID"
+void process_follow_parent(void);
 
 /* Returns the exit code, 128 plus the signal that ended the process, or -errno. */
 int process_wait(pid_t pid);

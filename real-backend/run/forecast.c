@@ -9,6 +9,7 @@
 #include "core/util/file.h"
 #include "core/util/json.h"
 #include "core/util/plain.h"
+#include "core/util/process.h"
 #include "real-backend/capture/capture.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
@@ -32,7 +33,8 @@ static int call(const char *name, const char *const *argv, const char *input, ca
     CAU_OWNED char *program = cau_beside(name);
     uint32_t width = cau_wrap_width(stdout); /* we print the text that it lays out */
     CAU_OWNED char *columns = width != UINT32_MAX ? xasprintf("COLUMNS=%u", width) : NULL;
-    const char *const env[] = {columns, NULL};
+    CAU_OWNED char *parent = xasprintf(PROCESS_PARENT "=%d", (int)getpid());
+    const char *const env[] = {parent, columns, NULL};
     NODE_TOOL tool = {
         .program = program, .argv = argv, .env = env, .input = input, .limit_ms = limit_ms};
     if (program == NULL || access(program, X_OK) != 0) {

@@ -45,8 +45,7 @@ void sim_stage_call(enum engine_id engine, void (*simulate)(void *ctx), void *ct
         return;
     }
     sim_simgrid_preload();
-    fflush(NULL);
-    pid_t child = fork();
+    pid_t child = process_fork();
     if (child == 0) {
         simulate(ctx);
         _exit(0);

@@ -16,7 +16,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -73,17 +72,6 @@ static bool make_and_send(const struct sim_pool *pool, uint32_t cell, uint64_t r
     return send_message(pool, &message, fd) && message.how == MADE;
 }
 
-/* A process that goes with this one; what is buffered is not written twice. */
-static pid_t fork_below(void)
-{
-    fflush(NULL);
-    pid_t child = fork();
-    if (child == 0) {
-        prctl(PR_SET_PDEATHSIG, SIGKILL);
-    }
-    return child;
-}
-
 /* False: it did not end by itself, or there was none. */
 static bool ended(pid_t child, int *ret_code)
 {
@@ -100,7 +88,7 @@ static bool ended(pid_t child, int *ret_code)
 static bool make_apart(const struct sim_pool *pool, uint32_t cell, uint64_t run, int fd)
 {
     int code;
-    pid_t child = fork_below();
+    pid_t child = process_fork();
     if (child == 0) {
         _exit(make_and_send(pool, cell, run, fd) ? 0 : 1);
     }
@@ -147,7 +135,7 @@ static bool make_all(const struct sim_pool *pool, const struct sim_task *task, i
 static bool prepare_and_make(const struct sim_pool *pool, const struct sim_task *task, int fd)
 {
     int code;
-    pid_t child = fork_below();
+    pid_t child = process_fork();
     if (child == 0) {
         struct message message = {.run = task->first, .how = CANNOT};
         if (!pool->prepare(pool->ctx, task->cell, message.row)) {
@@ -196,7 +184,7 @@ static int begin(const struct sim_pool *pool, struct worker *workers, struct wor
         close(down[1]);
         return -error;
     }
-    pid_t pid = fork_below();
+    pid_t pid = process_fork();
     int error = errno;
     if (pid == 0) {
         signal(SIGINT, SIG_IGN); /* the terminal tells the whole group; the one above decides */

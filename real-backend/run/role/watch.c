@@ -2,6 +2,7 @@
  * hands the run over. All it remembers stands in the cluster, so it may be killed at any moment. */
 #include "core/cli/calendar.h"
 #include "core/driver/exit.h"
+#include "core/util/process.h"
 #include "core/util/trust.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/account/past.h"
@@ -12,7 +13,6 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -145,13 +145,11 @@ static int coordinate(const struct role *role, const struct role_place *place,
 {
     char path[ROLE_PATH];
     int fd = role_profile_file(role, path), cause = memfd_create("cause", 0);
-    pid_t parent = getpid(), child = fork();
+    pid_t child = process_fork();
     if (child == 0) {
         setenv(NOTICE_CAUSE_VARIABLE, xasprintf("%d", cause), 1);
-        if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent) {
-            execlp("caucus", "caucus", "run", cluster_here(), "--profile", path, "--force",
-                   "--progress", "--as-role", place->request->as_role, NULL);
-        }
+        execlp("caucus", "caucus", "run", cluster_here(), "--profile", path, "--force",
+               "--progress", "--as-role", place->request->as_role, NULL);
         _exit(CAU_EXIT_INTERNAL);
     }
     close(fd);

@@ -147,8 +147,7 @@ static int test_here(const struct scenario *given, const struct test *test)
 /* SimGrid runs once in a process, and an abort of one run must not end the others. */
 static int test_engine(const struct scenario *scenario, const struct test *test)
 {
-    fflush(NULL);
-    pid_t child = fork();
+    pid_t child = process_fork();
     if (child == 0) {
         _exit(cau_talk_end(test_here(scenario, test)));
     }

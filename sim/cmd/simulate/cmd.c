@@ -243,8 +243,8 @@ static bool render(const char *stage)
     struct sim_progress progress;
     sim_progress_begin(&progress, STDERR_FILENO);
     sim_progress_say(&progress, "drawing the charts");
-    int code = process_run(
-        &(struct process){(const char *[]){program, stage, NULL}, .out = PROCESS_DEV_NULL});
+    int code = process_run(&(struct process){(const char *[]){"caucus-report", stage, NULL},
+                                             .sibling = true, .out = PROCESS_DEV_NULL});
     sim_progress_say(&progress, NULL);
     if (code != 0) {
         cau_say("simulate", "note: the run is saved without charts; `caucus report` draws them");
