@@ -2,10 +2,11 @@
 #ifndef CAU_HELP_H
 #define CAU_HELP_H
 
+#include <stdbool.h>
 #include <stdio.h>
 
-/* `caucus help options`: every option of a run, by topic. */
-void cau_help_options(FILE *file);
+/* `caucus help options [--all]`: the options of a run, by task. */
+void cau_help_options(FILE *file, bool all);
 
 /* Prints the rows of examples.def that belong to this command, if any. */
 void cau_print_examples(FILE *file, const char *command);

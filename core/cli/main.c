@@ -426,7 +426,7 @@ static int help_on(char **words)
         return 0;
     }
     if (streq(words[0], "options")) {
-        cau_help_options(stdout);
+        cau_help_options(stdout, words[1] != NULL && streq(words[1], "--all"));
         return 0;
     }
     if (streq(words[0], "exit-codes")) {

@@ -74,22 +74,24 @@ enum cau_option_set {
     CAU_SET_COMMON = 15u,
 };
 
-/* The sections of --help, in their order. Their titles are in policy_explain.c. */
+/* The tasks by which the help groups the options. Their titles are in policy_explain.c. */
 enum cau_option_topic {
-    CAU_TOPIC_MOST_USED,
+    CAU_TOPIC_START,
     CAU_TOPIC_NODES,
+    CAU_TOPIC_UPDATES,
     CAU_TOPIC_WINDOWS,
-    CAU_TOPIC_PLUGINS,
     CAU_TOPIC_FAILURES,
-    CAU_TOPIC_DRAIN,
     CAU_TOPIC_SERVICES,
-    CAU_TOPIC_BAD_UPDATES,
+    CAU_TOPIC_DRAIN,
     CAU_TOPIC_RESTARTS,
+    CAU_TOPIC_BAD_UPDATES,
     CAU_TOPIC_SCRIPTS,
+    CAU_TOPIC_PLUGINS,
     CAU_TOPIC_TIMEOUTS,
     CAU_TOPIC_UPGRADES,
     CAU_TOPIC_ACCESS,
     CAU_TOPIC_RECOVERY,
+    CAU_TOPIC_REFERENCE, /* only in `caucus help options --all` */
 };
 
 struct cau_option {
@@ -111,6 +113,7 @@ struct cau_option {
     uint8_t type;                /* enum cau_option_type */
     uint8_t sets;                /* of enum cau_option_set */
     uint8_t topic, place;        /* in --help: enum cau_option_topic, and where in it */
+    bool most_used;              /* a command's --help shows it */
     bool ordered; /* NAMES: a sequence; in a set, a name that a later flag repeats counts once */
 };
 

@@ -14,8 +14,9 @@
 #define LIMIT_MAX (INT64_C(3650) * 86400 * 1000) /* milliseconds */
 #define TEXT_MAX  4096
 
-#define NOT_GIVEN(said) .fallback = "", .fallback_said = (said)
-#define HELP(title, at) .topic = CAU_TOPIC_##title, .place = (at)
+#define NOT_GIVEN(said)       .fallback = "", .fallback_said = (said)
+#define HELP(title, at)       .topic = CAU_TOPIC_##title, .place = (at)
+#define HELP_FIRST(title, at) HELP(title, at), .most_used = true
 #define ROW(option, set, kind, member, ...)                                                        \
     {.name = (option),                                                                             \
      .sets = CAU_SET_##set,                                                                        \

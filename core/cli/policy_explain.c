@@ -183,20 +183,22 @@ void cau_help_options_json(FILE *file, const struct cau_option *option)
 /* ---- --help ------------------------------------------------------------------------------ */
 
 static const char *const topics[] = {
-    [CAU_TOPIC_MOST_USED] = "Options used most",
-    [CAU_TOPIC_NODES] = "Which nodes, and in which order",
-    [CAU_TOPIC_WINDOWS] = "Maintenance windows, health checks (gates) and notifications",
-    [CAU_TOPIC_PLUGINS] = "Plug-ins",
-    [CAU_TOPIC_FAILURES] = "Failures and retries",
-    [CAU_TOPIC_DRAIN] = "Taking a node out of service and back",
-    [CAU_TOPIC_SERVICES] = "Services",
-    [CAU_TOPIC_BAD_UPDATES] = "Bad updates",
-    [CAU_TOPIC_RESTARTS] = "Restarts",
-    [CAU_TOPIC_SCRIPTS] = "Scripts",
-    [CAU_TOPIC_TIMEOUTS] = "Timeouts",
-    [CAU_TOPIC_UPGRADES] = "Upgrades of the operating system",
-    [CAU_TOPIC_ACCESS] = "Access and confirmation",
-    [CAU_TOPIC_RECOVERY] = "Recovery after a dead run",
+    [CAU_TOPIC_START] = "Try out and start a run",
+    [CAU_TOPIC_NODES] = "Choose the nodes and their order",
+    [CAU_TOPIC_UPDATES] = "Choose the updates",
+    [CAU_TOPIC_WINDOWS] = "Keep to maintenance windows, check health (gates), and notify",
+    [CAU_TOPIC_FAILURES] = "Limit failures and retries",
+    [CAU_TOPIC_SERVICES] = "Protect services and their data",
+    [CAU_TOPIC_DRAIN] = "Take a node out of service and back",
+    [CAU_TOPIC_RESTARTS] = "Restart nodes",
+    [CAU_TOPIC_BAD_UPDATES] = "Deal with a bad update",
+    [CAU_TOPIC_SCRIPTS] = "Run your own scripts",
+    [CAU_TOPIC_PLUGINS] = "Choose and configure plug-ins",
+    [CAU_TOPIC_TIMEOUTS] = "Set time limits",
+    [CAU_TOPIC_UPGRADES] = "Upgrade the operating system",
+    [CAU_TOPIC_ACCESS] = "Reach the cluster",
+    [CAU_TOPIC_RECOVERY] = "Clean up after a dead run",
+    [CAU_TOPIC_REFERENCE] = "Aliases from Windows, and options that only affect simulations",
 };
 
 /* Returns NULL after the topic's last option. */
@@ -234,16 +236,16 @@ static void print_short(FILE *file, const struct cau_option *option)
     cau_flags_row(file, cau_option_flag(option, flag), value, what);
 }
 
-/* The topics from `first` to before `end`, of these sets, without the option `omit` (or NULL). */
-static void print_topics(FILE *file, size_t first, size_t end, unsigned sets,
-                         const struct cau_option *omit)
+/* Prints the most used options of these sets, or the others by topic. `omit` may be NULL. */
+static void print_topics(FILE *file, bool most_used, unsigned sets, const struct cau_option *omit)
 {
-    for (size_t t = first; t < end; t++) {
-        const char *title = topics[t];
+    const char *title = "Options used most";
+    for (size_t t = 0; t < ARRAY_SIZE(topics); t++) {
         const struct cau_option *option;
 
+        title = most_used ? title : topics[t];
         for (size_t i = 0; (option = option_at(t, i)) != NULL; i++) {
-            if ((option->sets & sets) && option != omit) {
+            if ((option->sets & sets) && option->most_used == most_used && option != omit) {
                 if (title) {
                     fprintf(file, "\n%s:\n", title);
                 }
@@ -256,7 +258,7 @@ static void print_topics(FILE *file, size_t first, size_t end, unsigned sets,
 
 void cau_options_help(FILE *file, unsigned sets, const struct cau_option *omit)
 {
-    print_topics(file, 0, 1, sets, omit);
+    print_topics(file, true, sets, omit);
     fprintf(file, "\nMINUTES is a number or a duration: 90s, 1h30m, 01:30:00. "
                   "--NAME=VALUE works too.\nA flag that is shown with ... can be repeated to add "
                   "to its list.\n");
@@ -264,12 +266,12 @@ void cau_options_help(FILE *file, unsigned sets, const struct cau_option *omit)
 
 void cau_options_help_more(FILE *file, unsigned sets)
 {
-    print_topics(file, 1, ARRAY_SIZE(topics), sets, NULL);
+    print_topics(file, false, sets, NULL);
     fprintf(file, "\n`caucus policy explain NAME` describes one option in detail, and\n`caucus "
-                  "help options` describes all of them.\n");
+                  "help options --all` describes all of them.\n");
 }
 
-void cau_help_options(FILE *file)
+void cau_help_options(FILE *file, bool all)
 {
     char flag[CAU_OPTION_FLAG_MAX];
 
@@ -281,11 +283,15 @@ void cau_help_options(FILE *file)
           "note names the entries that are dropped. If any other flag is repeated, the last\n"
           "value applies and a note is printed.\n\n"
           "MINUTES is a number of minutes or a duration: 90s, 1h30m, \"30 min\", 01:30:00 or\n"
-          "PT30M. Names of nodes, sites and services are not case-sensitive. PowerShell's\n"
-          "spellings are accepted too: -MaxFailedNodes:1, '-RequireAllNodesOnline:$true'.\n"
-          "To turn off a switch that a file has set, write --auto-rollback=false.\n",
+          "PT30M. Names of nodes, sites and services are not case-sensitive. To turn off a\n"
+          "switch that a file has set, write --auto-rollback=false.\n\n",
           file);
-    for (size_t t = 0; t < ARRAY_SIZE(topics); t++) {
+    fputs(all ? "PowerShell's spellings are accepted too: -MaxFailedNodes:1,\n"
+                "'-RequireAllNodesOnline:$true'.\n"
+              : "The aliases from Windows and the options that only affect simulations are in\n"
+                "`caucus help options --all`, and in OPTIONS.md of the manual.\n",
+          file);
+    for (size_t t = 0; t < (all ? ARRAY_SIZE(topics) : CAU_TOPIC_REFERENCE); t++) {
         const struct cau_option *option;
 
         fprintf(file, "\n%s:\n", topics[t]);

@@ -19,7 +19,7 @@ _caucus_words() { # PROGRAM CURRENT PREVIOUS
         help=$("$1" "$command" "${COMP_WORDS[2]}" --help-all)
     fi
     if [[ $2 = -* ]]; then
-        [[ $help != *'Options of a run'* ]] || help+=$'\n'$("$1" help options)
+        [[ $help != *'Options of a run'* ]] || help+=$'\n'$("$1" help options --all)
         grep -oE '^  --[a-z0-9-]+|^(usage:)? +(caucus |\[-).*' <<<"$help" | grep -oE -e '--[a-z][a-z0-9-]*'
         echo --help
     elif [[ $3 =~ ^--[a-z0-9-]+$ ]]; then

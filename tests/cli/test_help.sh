@@ -161,6 +161,13 @@ want "policy explain: must be all of them, one after another" cmp "$tmp/ones" "$
 # Each option of a run can be set for simulate, to its default or to something harmless.
 ask 80 help exit-codes
 ask 100 help options
+rare='^  --(force-recovery|rollback|enable-firewall-rules|force-self-update) '
+expect_no_match "$tmp/out" -E "$rare"
+expect_match "$tmp/out" 'caucus help options --all'
+group=$(sed -n '/^Choose the updates/,/^$/s/^  \(--[a-z-]*\).*/\1/p' "$tmp/out" | xargs)
+want "the options that choose the updates: $group" [ "$group" = '--security --cve --advisory --package --exclude-package' ]
+ask 100 help options --all
+want "the reference must have the rare options" [ "$(grep -cE "$rare" "$tmp/out")" = 4 ]
 cp "$tmp/out" "$tmp/topics"
 set_here=0
 while read -r flag value; do

@@ -58,6 +58,7 @@ def help_texts(program: Program) -> Iterator[tuple[str, str]]:
 
 def commands_page(program: Program) -> str:
     headings = {part.splitlines()[0] for part in paragraphs(program.run_options()) if listed_flags(part)}
+    headings.add("Options used most:")
     options = set(listed_flags(program.run_options()))
     topics = {topic: program.output("help", topic) for topic in ("faults", "requirements")}
     topic_of = {part: topic for topic, text in topics.items() for part in paragraphs(text)}
@@ -110,7 +111,7 @@ def options_page(program: Program) -> str:
                       prose(meaning)]
             if value.strip():
                 parts.append(f"Value: {accepted_values(program, flag)}.")
-    return page("`caucus help options` and `caucus policy explain`", "Options of a run", *parts)
+    return page("`caucus help options --all` and `caucus policy explain`", "Options of a run", *parts)
 
 
 def exit_codes_page(program: Program) -> str:

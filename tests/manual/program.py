@@ -49,7 +49,7 @@ class Program:
         return re.match(rf"{command} [a-z]", self.commands()[command]) is not None
 
     def run_options(self) -> str:
-        return self.output("help", "options")
+        return self.output("help", "options", "--all")
 
     def flags(self, *command: str) -> set[str]:
         """The flags of a command. A help text may refer to the options of a run instead of listing them."""
