@@ -203,7 +203,8 @@ foreach(entry IN ITEMS
         cli.check_preflight=10 cli.dependencies_short=10 cli.dependent_services=20 cli.downtime_real=20
         cli.from_windows=20 cli.guard_faults=20 cli.guard_pair=10 cli.guard_refusals=20 cli.guard_rest=10
         cli.guard_stops=30 cli.guard_waits=20 cli.large_cib=10 cli.left_out=20 cli.like_corosync=40 cli.new_kernel=10
-        cli.ordinary_plans_short=20 cli.outside_changes=30 cli.own_policy=20 cli.plan_drift_short=20 cli.plan_run=100 cli.postgresql=30
+        cli.ordinary_plans_short=20 cli.outside_changes=30 cli.own_policy=20 cli.plan_after_mark=150 cli.plan_drift_short=20
+        cli.plan_run=100 cli.postgresql=30
         cli.question=25 cli.reach_verdicts_short=10 cli.remove=30 cli.remove_refusals=20 cli.replication=20
         cli.replication_local=10 cli.restored_cib=30 cli.resume_startup=20 cli.role_schedule=30
         cli.rollback_lost_record=10 cli.rollback_partial=20 cli.selection=20 cli.shared_cib=20 cli.side_effects=30 cli.stop_waiting=10

@@ -90,10 +90,9 @@ bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *nod
 
 static uint32_t checks_applied(const struct cau_core *core, const struct cau_node *node)
 {
-    if (core->plan.mode != CAU_MODE_RUN || cau_stopping(core) || !node->epoch.in_turn) {
-        return 0;
-    }
-    return cau_policy_checks(core);
+    bool applies = core->plan.mode == CAU_MODE_RUN && !cau_stopping(core) && node->epoch.in_turn;
+    /* A dry run calls no gate or script, and assumes that they pass. */
+    return applies || core->plan.mode == CAU_MODE_WHAT_IF ? cau_policy_checks(core) : 0;
 }
 
 /* A service that could not start is sent there again only with a fix, since that is an outage. */

@@ -4,6 +4,7 @@
 #include "core/driver/words.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/cib/xml.h"
+#include "real-backend/coordinator/snapshot_xml.h"
 
 void capture_put_incidents(struct cau_text *text, const struct snapshot *snapshot)
 {
@@ -68,6 +69,7 @@ struct absence {
     const struct service *service;
     const struct snapshot_node *node;
     bool has_failed; /* otherwise it is a clone that may depend on what has failed */
+    bool is_drained; /* a clone that only the standby keeps away */
 };
 
 struct absences {
@@ -101,7 +103,7 @@ static bool has_spare_instance(const struct absences *absences, const struct sna
            !snapshot_is_banned(snapshot, service, node);
 }
 
-/* Lists what can run on the marked nodes once their failures are cleared. */
+/* Lists what can run on the marked nodes once their failures and standby are cleared. */
 static struct absences find_absences(const struct snapshot *snapshot)
 {
     const struct services *services = &snapshot->services;
@@ -114,14 +116,18 @@ static struct absences find_absences(const struct snapshot *snapshot)
         for (uint32_t i = 0; node != NULL && i < services->count; i++) {
             is_broken |= is_kept_off(&services->list[i], mark);
         }
-        for (uint32_t i = 0; is_broken && i < services->count; i++) {
+        for (uint32_t i = 0; node != NULL && i < services->count; i++) {
             const struct service *service = &services->list[i];
             bool has_failed = is_kept_off(service, mark);
+            bool is_drained = !is_broken && capture_is_left_drained(node) &&
+                              snapshot_has_word(node->away, service->parent) &&
+                              guard_failure(service, node->name) == CAU_FAILURE_NONE;
             if (service->kind == SERVICE_PLAIN
                     ? has_failed
-                    : has_spare_instance(&absences, snapshot, service, node->name)) {
+                    : (is_broken || is_drained) &&
+                          has_spare_instance(&absences, snapshot, service, node->name)) {
                 *ARRAY_APPEND(absences.list, absences.count) =
-                    (struct absence){service, node, has_failed};
+                    (struct absence){service, node, has_failed, is_drained};
             }
         }
     }
@@ -132,8 +138,15 @@ char *capture_clear_marked_failures(const char *cib, struct snapshot *folded)
 {
     static char no_home[] = "";
     CAU_AT_END(absences_clear) struct absences absences = find_absences(folded);
-    XML_OWNED *doc = absences.count > 0 && cib != NULL ? xml_parse(cib) : NULL;
+    XML_OWNED *doc = cib != NULL ? xml_parse(cib) : NULL;
     bool cleared = false;
+    for (uint32_t i = 0; doc != NULL && i < folded->node_count; i++) {
+        if (capture_is_left_drained(&folded->nodes[i])) {
+            CAU_OWNED char *xpath = xasprintf("//nodes/node[@uname='%s']//nvpair[@name='standby']",
+                                              folded->nodes[i].name);
+            cleared |= xml_edit_matches(doc, xpath, xml_drop);
+        }
+    }
     for (uint32_t i = 0; doc != NULL && i < absences.count; i++) {
         const struct absence *one = &absences.list[i];
         CAU_OWNED char *xpath =
@@ -155,7 +168,8 @@ void capture_put_marked_failures(struct cau_text *text, const struct snapshot *s
     uint32_t count = 0;
     for (uint32_t i = 0; i < absences.count; i++) {
         const struct service *service = absences.list[i].service;
-        if (service->instance_count == 0) { /* the scenario has no role for it */
+        if (service->instance_count == 0 ||
+            absences.list[i].is_drained) { /* no role, or no failure */
             continue;
         }
         bool in_group = service->kind == SERVICE_PLAIN && *service->group != '\0';

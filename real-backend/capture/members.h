@@ -8,6 +8,7 @@ struct capture_member {
     char *replication; /* wire_node.replication; NULL: it did not answer */
     cau_msec sbd_delay_ms;
     bool sbd_lost;
+    uint8_t runs_newest_kernel; /* enum cau_fact */
 };
 
 struct capture_members {

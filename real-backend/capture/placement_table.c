@@ -1,5 +1,6 @@
 /* The table of the scheduler's answers: see placement_table.h. */
 #include "real-backend/capture/placement_table.h"
+#include "real-backend/capture/incidents.h"
 
 #include "core/util/strv.h"
 #include "real-backend/capture/cib.h"
@@ -414,7 +415,10 @@ static void list_up(struct table *table)
     table->left_from = xcalloc(snapshot->node_count + 1, sizeof *table->left_from);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct cau_node_facts *facts = &snapshot->nodes[i].facts;
-        if (facts->kind == CAU_KIND_MEMBER && facts->member && facts->standby == CAU_STANDBY_NO) {
+        bool returns =
+            table->scheduler->may_leave_home && capture_is_left_drained(&snapshot->nodes[i]);
+        if (facts->kind == CAU_KIND_MEMBER && facts->member &&
+            (facts->standby == CAU_STANDBY_NO || returns)) {
             table->up[table->up_count++] = snapshot->nodes[i].name;
         }
     }

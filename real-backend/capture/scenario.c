@@ -311,20 +311,23 @@ static void say_sites(struct cau_text *text, const struct snapshot *snapshot)
     say_named(text, "sites", &sites);
 }
 
-static void say_bits(struct json_writer *json, const char *key, uint32_t bits)
+/* Writes the numbers of the set bits, or their `words` unless that is NULL. */
+static void say_bits(struct json_writer *json, const char *key, uint32_t bits,
+                     const struct cau_words *words)
 {
     json_begin_array(json, key);
     for (uint32_t i = 0; i < 32; i++) {
-        if ((bits >> i & 1) != 0) {
+        if ((bits >> i & 1) != 0 && words != NULL) {
+            json_put_string(json, NULL, cau_word(words, i));
+        } else if ((bits >> i & 1) != 0) {
             json_put_uint(json, NULL, i);
         }
     }
     json_end(json);
 }
 
-/* A mark that needs a gate or script counts as unproven, because only a run calls those. */
 static void put_mark(struct json_writer *json, const struct snapshot *snapshot,
-                     const struct snapshot_node *node)
+                     const struct snapshot_node *node, const struct capture_member *member)
 {
     MARKS marks = {0};
     marks_parse(&marks, snapshot->marks);
@@ -336,9 +339,7 @@ static void put_mark(struct json_writer *json, const struct snapshot *snapshot,
     CAU_AT_END(guard_clear) struct guard guard;
     struct cau_node_facts facts = {0};
     guard_init(&guard, &rules, snapshot);
-    marks_fill_facts(&guard, node, CAU_FACT_UNKNOWN, clock_wall_ms(), &facts);
-    bool repaired = facts.evidence == CAU_EVIDENCE_GOOD &&
-                    (mark_row(mark)->cause.checks & ~CAU_CHECK_AFTER_UNDO) == 0;
+    marks_fill_facts(&guard, node, member->runs_newest_kernel, clock_wall_ms(), &facts);
     json_put_string(json, "mark", cau_word_reason(mark_row(mark)->cause.why));
     if (*mark->service != '\0') {
         json_put_string(json, "mark_service", mark->service);
@@ -349,9 +350,12 @@ static void put_mark(struct json_writer *json, const struct snapshot *snapshot,
     if (facts.fix_installed) {
         json_put_bool(json, "mark_has_fix", true);
     }
+    if (facts.mark_checks != 0) {
+        say_bits(json, "mark_checks", facts.mark_checks, &scenario_check_words);
+    }
     json_put_string(json, "mark_state",
                     facts.suspects == CAU_SUSPECTS_UNDONE    ? "undone"
-                    : repaired                               ? "repaired"
+                    : facts.evidence == CAU_EVIDENCE_GOOD    ? "repaired"
                     : facts.evidence >= CAU_EVIDENCE_UNTRIED ? "unproven"
                                                              : "broken");
 }
@@ -389,13 +393,13 @@ static void say_node(struct cau_text *text, const struct snapshot *snapshot,
         json_put_string(&json, "feature_set", set != 0 ? version : "");
     }
     if (more != NULL && more->conflicts != NULL && more->conflicts[facts->node] != 0) {
-        say_bits(&json, "conflict_groups", more->conflicts[facts->node]);
+        say_bits(&json, "conflict_groups", more->conflicts[facts->node], NULL);
     }
     if (more != NULL && !remote) {
         if (more->fencing != NULL) {
             capture_fencing_put_node(&json, more->fencing, node->name);
         }
-        put_mark(&json, snapshot, node);
+        put_mark(&json, snapshot, node, &more->members[facts->node]);
     }
     if (more != NULL && more->members[facts->node].sbd_lost) {
         json_put_string(&json, "impaired", "sbd_disk");

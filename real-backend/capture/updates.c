@@ -63,6 +63,8 @@ static void store_report(struct capture_members *members, uint32_t node,
     cau_replace(&members->list[node].replication, xstrdup(wire_text(report->replication)));
     members->list[node].sbd_delay_ms = (cau_msec)report->sbd_delay_ms;
     members->list[node].sbd_lost = *wire_text(report->sbd) != '\0';
+    members->list[node].runs_newest_kernel =
+        *wire_text(report->waiting_kernel) != '\0' ? CAU_FACT_BAD : CAU_FACT_GOOD;
 }
 
 const char *capture_members_replication(const void *ctx, const char *node)

@@ -161,6 +161,8 @@ static const struct scn_table fence_fallback = {
     ROWS("list of waits", fence_fallback_rows, scenario_fence_fallback)};
 
 static WORDS(mark_state, "state of a mark", "broken", "repaired", "undone", "unproven");
+WORDS(scenario_check, "check", "idle", "healthy", "fail-counts", "storage", "prometheus", "command",
+      "post-update-script", "after-rollback");
 static const struct scn_row node_rows[] = {
     NEEDED(scenario_node, name, NAME),
     KEY(scenario_node, site, SITE, NULL),
@@ -201,6 +203,7 @@ static const struct scn_row node_rows[] = {
         .words = &mark_state_words),
     KEY(scenario_node, mark_by_monitor, BOOL, NO),
     KEY(scenario_node, mark_has_fix, BOOL, NO),
+    KEY(scenario_node, mark_checks, BITS, UNLESS("[]", 0), .words = &scenario_check_words),
 };
 static const struct scn_table nodes = {ROWS("node", node_rows, scenario_node),
                                        .ref = SCN_REF_NODE,

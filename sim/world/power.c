@@ -159,6 +159,7 @@ void sim_power_boot(struct sim_world *w, uint32_t node)
     n->boot_id++;
     n->known_epoch = 0;
     n->restart_needed = false;
+    n->as_given &= w->scenario->nodes[node].mark_state != MARK_UNPROVEN; /* it tries its kernel */
     /* Until it is up and in sync (begin_resync), where there is storage to resync at all. */
     n->resyncing =
         w->scenario->storage_resync.law != LAW_FIXED || w->scenario->storage_resync.a > 0;

@@ -49,7 +49,10 @@ void marks_fill_facts(const struct guard *guard, const struct snapshot_node *nod
     CAU_AT_END(losses_clear) struct losses losses = {0};
     capabilities_compare(&losses, guard, (uint32_t)(node - guard->snapshot->nodes));
     for (uint32_t i = 0; i < losses.count; i++) {
-        cau_evidence_add_capability(facts, losses.list[i].capability, losses.list[i].now);
+        /* A capture measures nothing, and a missing measurement is no failure. */
+        if (losses.list[i].now != CAU_FACT_UNKNOWN || guard->rules->measurements != NULL) {
+            cau_evidence_add_capability(facts, losses.list[i].capability, losses.list[i].now);
+        }
     }
     cau_evidence_add_kernel(facts, runs_newest);
 }

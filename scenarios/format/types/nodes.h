@@ -59,6 +59,7 @@ enum scenario_fence_needs {
 };
 
 enum scenario_mark_state { MARK_BROKEN, MARK_REPAIRED, MARK_UNDONE, MARK_UNPROVEN };
+extern const struct cau_words scenario_check_words; /* by bit of enum cau_check_kind */
 
 /* How long fence levels take to fail before one is tried that works. */
 struct scenario_fence_fallback {
@@ -94,6 +95,7 @@ struct scenario_node {
     uint8_t impaired;           /* enum scenario_impairment: from the start, and for good */
     uint8_t mark;               /* enum cau_reason: left by an earlier run */
     uint8_t mark_state;         /* enum scenario_mark_state */
+    uint32_t mark_checks;       /* enum cau_check_kind */
     char *mark_service;
     bool mark_by_monitor, mark_has_fix;
     uint8_t fence_needs;     /* enum scenario_fence_needs; see scenario_fence_needs() */

@@ -85,7 +85,8 @@ void sim_marks_init(struct sim_world *w)
             nodes(w)[n].as_given = true;
             marks(w)[n] = (struct cau_mark){.cause = {.service = service_id(s, given->mark_service),
                                                       .why = given->mark,
-                                                      .by_monitor = given->mark_by_monitor},
+                                                      .by_monitor = given->mark_by_monitor,
+                                                      .checks = (uint8_t)given->mark_checks},
                                             .has_fix = given->mark_has_fix,
                                             .released = given->mark_state == MARK_UNDONE};
         }
