@@ -11,9 +11,10 @@
 
 #define NAMES_MAX 12u
 
-/* Labels of the forecast's fields. `caucus forecast` and the plan's page have the statistics. */
+/* Labels of the forecast's fields. `caucus forecast` and the plan's page have the statistics. "At"
+ * begins "At risk", of which the run has just warned. */
 #define LABELS_FIRST   "Changes Release Removes Downtime Restarts"
-#define LABELS_OMITTED "Forecast Risk Before Weighted Ignored Searched"
+#define LABELS_OMITTED "Forecast Risk At Before Weighted Ignored Searched"
 
 static bool has_other_work(const struct run *run, const struct snapshot *snapshot)
 {
@@ -86,8 +87,7 @@ static void print_changes(const struct run *run)
     fprintf(stderr, "Changes    %s\n", cau_plain_line(text.data));
 }
 
-/* Splits the forecast's text into its fields. A line that begins with a blank continues one. */
-static struct strv split_fields(const char *text)
+struct strv question_split_fields(const char *text)
 {
     struct strv fields = {0};
     for (const char *start = text, *at = text; *at != '\0'; at++) {
@@ -107,7 +107,7 @@ static bool has_label(const char *field, const char *label)
 
 void question_print(struct run *run)
 {
-    STRV fields = split_fields(wire_text(run->forecast_text)), first = {0}, not_last = {0};
+    STRV fields = question_split_fields(wire_text(run->forecast_text)), first = {0}, not_last = {0};
     strv_split(&first, LABELS_FIRST, " ");
     strv_split(&not_last, LABELS_FIRST " " LABELS_OMITTED, " ");
     bool has_plan = run->request->plan.json != NULL; /* its text has the approved changes */

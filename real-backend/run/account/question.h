@@ -15,4 +15,7 @@ bool question_is_needed(struct run *run);
 /* Prints what will change, and then the parts of the forecast that bear on the decision. */
 void question_print(struct run *run);
 
+/* Splits a forecast's text into its fields. A line that begins with a blank continues one. */
+struct strv question_split_fields(const char *text);
+
 #endif

@@ -3,6 +3,7 @@
 #include "core/driver/plan_file.h"
 #include "core/driver/report/json_tree.h"
 #include "core/driver/times.h"
+#include "real-backend/run/account/question.h"
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
@@ -10,6 +11,19 @@
 #include "real-backend/run/saved_plan/vanished.h"
 
 #include <math.h>
+
+/* Adds the plan's arguments for the simulator. */
+static void add_arguments(struct strv *argv, const cJSON *arguments)
+{
+    JSON_FOR_EACH (argument, arguments) {
+        const char *text = wire_text(cJSON_GetStringValue(argument));
+        if (starts_with(text, "--require=") || starts_with(text, "--assume=") ||
+            starts_with(text, "--durations=") || starts_with(text, "--runs=") ||
+            starts_with(text, "--seed=")) {
+            strv_add(argv, text);
+        }
+    }
+}
 
 static const char *check_requirements(const struct run *run, const char *scenario,
                                       char **ret_details)
@@ -23,14 +37,7 @@ static const char *check_requirements(const struct run *run, const char *scenari
             strv_add_once(&argv, "--full-search"); /* the requirement may need it again */
         }
     }
-    JSON_FOR_EACH (argument, json_get(plan, "RequirementArguments")) {
-        const char *text = wire_text(cJSON_GetStringValue(argument));
-        if (starts_with(text, "--require=") || starts_with(text, "--assume=") ||
-            starts_with(text, "--durations=") || starts_with(text, "--runs=") ||
-            starts_with(text, "--seed=")) {
-            strv_add(&argv, text);
-        }
-    }
+    add_arguments(&argv, json_get(plan, "RequirementArguments"));
     CAU_OWNED char *why = NULL;
     JSON_OWNED *again = run_ask_simulator((const char *const *)argv.list, scenario, &why);
     const cJSON *forecast = json_get(again, "Forecast");
@@ -145,6 +152,32 @@ static int verify_approved(const struct run *run, const struct real_answer *answ
     return captured.failures.count > 0 ? CAU_EXIT_REFUSED : 0;
 }
 
+static bool is_about_time(const char *field)
+{
+    return starts_with(field, "Windows ") || starts_with(field, "Duration ");
+}
+
+/* Appends the text of the plan's forecast, with the times of a run that begins now. They depend on
+ * the clock and on what is left of a window, so without a new forecast they are left out. */
+static void recount_times(struct cau_text *text, const cJSON *forecast, const struct run *run)
+{
+    STRV argv = {0};
+    CAU_OWNED char *why = NULL;
+    strv_split(&argv, "forecast - --format=json", " ");
+    add_arguments(&argv, json_get(run->request->plan.json, "ForecastArguments"));
+    JSON_OWNED *now = run->foreseen != NULL && !run->continues && !run->request->no_forecast
+                          ? run_ask_simulator((const char *const *)argv.list, run->foreseen, &why)
+                          : NULL;
+    STRV planned = question_split_fields(json_get_string(forecast, "Text", ""));
+    STRV times = question_split_fields(json_get_string(now, "Text", ""));
+    for (uint32_t i = 0; i < planned.count; i++) {
+        cau_text_say(text, is_about_time(planned.list[i]) ? "" : planned.list[i]);
+        for (uint32_t k = 0; starts_with(planned.list[i], "Duration ") && k < times.count; k++) {
+            cau_text_say(text, is_about_time(times.list[k]) ? times.list[k] : "");
+        }
+    }
+}
+
 /* The report takes the member "Plan" from the forecast. */
 static void adopt_forecast(struct run *run, const cJSON *plan)
 {
@@ -158,14 +191,15 @@ static void adopt_forecast(struct run *run, const cJSON *plan)
     CAU_OWNED char *message =
         xasprintf("%.*s of %.10s, which predicted %s", PLAN_SHORT_DIGEST, plan_file_digest(plan),
                   created, cau_format_estimate(duration, buf));
-    CAU_OWNED char *text =
-        xasprintf("Plan       %s\n%s", message, json_get_string(forecast, "Text", ""));
+    CAU_TEXT(text);
+    cau_text_printf(&text, "Plan       %s\n", message);
+    recount_times(&text, forecast, run);
     cJSON *about = json_set(forecast, "Plan", cJSON_CreateObject());
     json_set_string(about, "Digest", plan_file_digest(plan));
     json_set_string(about, "Created", created);
     json_set_string(about, "ForecastDuration", cau_word_duration(duration, buf));
     json_set_string(about, "Message", message);
-    json_set_string(forecast, "Text", text);
+    json_set_string(forecast, "Text", text.data);
     run_forecast_adopt(run, json_print(forecast));
 }
 
@@ -185,9 +219,9 @@ int saved_plan_verify(struct run *run, const struct real_answer *answer)
                 run->request->cluster);
         return CAU_EXIT_REFUSED;
     }
-    adopt_forecast(run, plan->json);
     saved_plan_approve(run);
     int code = verify_updates_and_placement(run, answer);
+    adopt_forecast(run, plan->json);
     /* The scan's estimate would count the files again that an unfinished run has kept already. */
     CAU_OWNED char *details = code == 0 && !run->continues ? saved_plan_check_rollback(run) : NULL;
     return details != NULL ? saved_plan_refuse(run, answer, PLAN_ROLLBACK_IMPOSSIBLE, details)

@@ -161,11 +161,11 @@ static void put_strings(cJSON *object, const char *key, const struct strv *strin
     }
 }
 
-/* "RequirementArguments" lets a run repeat the judgement. */
+/* "RequirementArguments" lets a run repeat the judgement, and "ForecastArguments" the forecast. */
 static void put_decision(const struct plan *plan)
 {
     const struct question *question = &plan->question;
-    STRV obstacles = {0}, arguments = {0};
+    STRV obstacles = {0}, arguments = {0}, basis = {0};
     strv_add_all(&obstacles, &plan->obstacles);
     for (uint32_t i = 0; i < plan->required.count; i++) {
         const struct sim_judgement *one = &plan->answer.assessment.judgements[i];
@@ -177,15 +177,16 @@ static void put_decision(const struct plan *plan)
                       one->missing != NULL ? one->missing : "");
         }
     }
+    strv_addf(&basis, "--seed=%" PRIu64, question->seed);
+    if (question->over.assume != NULL) {
+        strv_addf(&basis, "--assume=%s", question->over.assume);
+    }
+    CAU_OWNED char *durations = sim_durations_format(&question->over.durations);
+    if (durations != NULL) {
+        strv_addf(&basis, "--durations=%s", durations);
+    }
     if (arguments.count > 0) {
-        strv_addf(&arguments, "--seed=%" PRIu64, question->seed);
-        if (question->over.assume != NULL) {
-            strv_addf(&arguments, "--assume=%s", question->over.assume);
-        }
-        CAU_OWNED char *durations = sim_durations_format(&question->over.durations);
-        if (durations != NULL) {
-            strv_addf(&arguments, "--durations=%s", durations);
-        }
+        strv_add_all(&arguments, &basis);
         if (plan->runs > 0) {
             strv_addf(&arguments, "--runs=%" PRIu32, plan->runs);
         }
@@ -193,6 +194,7 @@ static void put_decision(const struct plan *plan)
     json_set(plan->json, "Ready", cJSON_CreateBool(obstacles.count == 0));
     put_strings(plan->json, "Obstacles", &obstacles);
     put_strings(plan->json, "RequirementArguments", &arguments);
+    put_strings(plan->json, "ForecastArguments", &basis);
 }
 
 /* ---- the files ---- */
