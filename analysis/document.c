@@ -552,6 +552,12 @@ static int add_report(struct output *out, enum output_target target, const struc
         add_account(out, run, &report, dir);
     }
     add_figures(out, run);
+    JSON_FOR_EACH (risk, report.risks) { /* the page's first sheet only names these services */
+        if (page && json_get_string(risk, "Service", NULL) != NULL) {
+            CAU_OWNED char *message = cau_redact(json_get_string(risk, "Message", ""));
+            output_field(out, "At risk", "%s", message);
+        }
+    }
     left_out_output(out, run);
     if (page && missing == NULL && error == 0 && run->vote_count > 0) {
         error = add_quorum(out, dir);

@@ -6,10 +6,10 @@
 # What a node has installed is in PAPER/NODE/installed, as lines "NAME=VERSION".
 . tests/cli/paper.sh
 
-# cluster_with_repo COUNT
+# cluster_with_repo COUNT [RESOURCES]
 cluster_with_repo() {
     rm -f "$tmp/go"
-    cluster "$1" "$(primitive web)"
+    cluster "$1" "${2:-$(primitive web)}"
     [ -e "$paper/description" ] || : >"$paper/description"
     while read -r node; do
         : >"$paper/$node/installed"

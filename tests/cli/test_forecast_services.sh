@@ -14,7 +14,7 @@ again() {
     ends 0 forecast c.json --runs 10 --format json "$@"
     mv out forecast.json
     jq -r .Text forecast.json >out
-    unwrap out | grep -E '^(Downtime|Waits|Fails|Restarts|Note) ' | record_wording "forecast${*:+ $*} of $(jq -r '[.Services[].Name] | join(", ")' forecast.json)"
+    unwrap out | grep -E '^(Downtime|Waits|Fails|Restarts|At risk|Note) ' | record_wording "forecast${*:+ $*} of $(jq -r '[.Services[].Name] | join(", ")' forecast.json)"
 }
 
 # A primary, a replica that can take over, one that cannot, and a helper clone listed before them.
@@ -29,7 +29,7 @@ expect_json c.json '[.roles[] | select(.guarded == false) | .service] | unique =
 expect_match out '^Order      c, b, a$'
 expect_match out '^Downtime   address .*3m30s; db .*2m50s$'
 expect_match out '^Waits .* [23][0-9]s .*a, b, c.* db '
-expect_match out '^Note       db: .*/etc/caucus/replica-probes'
+expect_match out '^At risk    db: .*/etc/caucus/replica-probes'
 expect_json c.json '[.roles[] | select(.promotable) | .unmeasured] == [true, true, true]'
 expect_json forecast.json '.Services | map([.Name, .Unknown, .DownSecondsAtMost]) ==
     [["helper", false, 0], ["db", true, 170], ["address", true, 210]]'
@@ -66,8 +66,8 @@ expect_no_match out '^Restarts\|^Fails'
 # A clone may need a majority.
 running 'a b' "<clone id=\"all\">$(resource etcd heartbeat:anything)</clone>" >cib.xml
 forecast
-expect_match out '^Note       etcd: '
-expect_match out '^           etcd: .* --min-instances'
+expect_match out '^At risk    etcd: '
+expect_match out '^Note       etcd: .* --min-instances'
 again --min-instances etcd=1
 expect_no_match out 'etcd: .* --min-instances\|^Fails'
 again --min-instances etcd=majority

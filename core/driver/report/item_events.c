@@ -97,12 +97,25 @@ static void add_notes(const struct item_sources *from, const struct cau_report *
     }
 }
 
+/* Nodes with the same risk share an item. The short form only names the services at risk, because
+ * the run has explained that before it began. */
 static void add_remarks(struct cau_items *items, const struct cau_report *report)
 {
+    STRV services = {0};
     JSON_FOR_EACH (risk, report->risks) {
-        CAU_ADD(items, CAU_ITEM_RISK, .node = json_get_string(risk, "Node", NULL),
-                .service = json_get_string(risk, "Service", NULL),
-                .detail = json_get_string(risk, "Message", NULL));
+        const char *node = json_get_string(risk, "Node", ""),
+                   *message = json_get_string(risk, "Message", "");
+        const char *service = json_get_string(risk, "Service", NULL);
+        CAU_OWNED char *prefix = xasprintf("%s: ", node);
+        CAU_ADD(items, CAU_ITEM_RISK, .node = node, .service = service,
+                .detail = message + (starts_with(message, prefix) ? strlen(prefix) : 0),
+                .repeats = service != NULL ? CAU_FORM_SHORT : 0u);
+        if (service != NULL) {
+            strv_add_once(&services, service);
+        }
+    }
+    if (services.count > 0) {
+        CAU_ADD(items, CAU_ITEM_DATA_AT_RISK, .services = &services);
     }
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];

@@ -477,9 +477,14 @@ void forecast_output_data_risk(struct output *out, const struct forecast_answer 
 void forecast_output_caveats(struct output *out, const struct forecast_answer *answer)
 {
     CAU_TEXT(text);
+    CAU_TEXT(risks);
     for (size_t k = 0; k < ARRAY_SIZE(caveats); k++) {
-        append_caveat(&text, answer, caveats[k].applies, caveats[k].message);
+        bool (*applies)(const struct subject *) = caveats[k].applies;
+        bool is_risk = applies == has_only_score || applies == has_unmeasured_members ||
+                       applies == starts_alone;
+        append_caveat(is_risk ? &risks : &text, answer, applies, caveats[k].message);
     }
+    output_field(out, "At risk", "%s", risks.data);
     append_missing_qdevice(&text, answer->scenario);
     output_field(out, "Note", "%s", text.data);
 }

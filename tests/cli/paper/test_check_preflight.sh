@@ -91,7 +91,8 @@ exits 0
 has_logged "warning: $risk"
 has_logged "^At risk   $risk"
 want "report.json must have the risk" jq -e '[.ClusterResult.Risks[].Service | values] == ["db"]' "$tmp"/runs/*/report.json
-want "the page must have the risk" grep -q "<li>at risk: $risk" "$tmp"/runs/*/report.html
+want "the page must have the risk" grep -q "$risk" "$tmp"/runs/*/report.html
+want "a command of several lines must not move its bullet" grep -q 'li code{[^}]*vertical-align:top' "$tmp"/runs/*/report.html
 
 echo "a former primary that does not start"
 break_on db n1

@@ -37,4 +37,11 @@ expect_no_match "$seen" 'y/N'
 expect_match "$seen" 'late=2'
 expect_no_match "$paper/n2/installed" late
 
+echo "the question does not repeat a warning"
+cluster_with_repo 2 "$(clone store unknown)"
+echo 'app 2' >"$paper/repo"
+converse 4 decline "$run"
+expect_match "$seen" '^Duration '
+want "one warning: $(cat "$seen")" [ "$(xargs -d '\n' <"$seen" | tr -s ' ' | grep -o 'last good copy' | wc -l)" = 1 ]
+
 finish "$checks checks"

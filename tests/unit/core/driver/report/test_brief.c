@@ -99,7 +99,7 @@ static void test_overflow_keeps_warnings(void)
     cau_text_say(&run, "],'NodeResults':[{'Node':'n1','Status':'Succeeded',"
                        "'LeftOut':[{'Kind':'held','Message':'tls is held'}]}]");
     check(format_screen(run.data, "{}"),
-          "warning 1\n|warning 25\n|db is at risk|n1: tls is held|1 more note: here",
+          "warning 1\n|warning 25\n|at risk: the data of db|n1: tls is held|1 more note: here",
           "it was slow|\n\n");
 }
 
@@ -111,6 +111,16 @@ static void test_outdated_detail(void)
     check(format_screen(FAILED CRASHED, "{}"), "it crashed", "repair that|nothing points");
     check(format_long(FAILED CRASHED), "it crashed", "repair that");
     check(format_screen(FAILED "'ServicesWithoutSpare':['db']," CRASHED, "{}"), "repair that", "");
+}
+
+static void test_each_risk_is_given_once(void)
+{
+#define RISKS                                                                                      \
+    "'Risks':[{'Service':'db','Message':'db is unmeasured'},"                                      \
+    "{'Service':'mq','Message':'mq is unmeasured'},{'Node':'n1','Message':'n1: no check'},"        \
+    "{'Node':'n2','Message':'n2: no check'}],'NodeResults':[{'Node':'n1','Status':'Canceled'}]"
+    check(format_screen(FAILED RISKS, "{}"), "data of db and mq|n1 and n2: no check", "unmeasured");
+    check(format_long(FAILED RISKS), "db is unmeasured|n1 and n2: no check", "data of db");
 }
 
 static void test_untouched_cluster_lost_no_data(void)
@@ -245,6 +255,7 @@ int main(void)
         {"planned outages do not count as unexpected", test_planned_downtime_is_separate},
         {"a full screen keeps every warning", test_overflow_keeps_warnings},
         {"a node that has recovered needs no repair", test_outdated_detail},
+        {"each risk is given once", test_each_risk_is_given_once},
         {"a run that touched nothing has lost no data", test_untouched_cluster_lost_no_data},
     };
     return UNIT_MAIN("brief", tests);
