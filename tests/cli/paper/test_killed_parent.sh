@@ -32,7 +32,8 @@ echo "the simulator, which a run asks for its forecast"
 rm "$tmp/slow/crm_simulate"
 mv "$tmp/bin/caucus-sim" "$tmp/bin/real-sim"
 mkfifo "$tmp/endless"
-printf '#!/bin/sh\necho $$ >%s/child\nexec %s/bin/real-sim forecast - 0<>%s/endless\n' "$tmp" "$tmp" "$tmp" >"$tmp/bin/caucus-sim"
+printf '#!/bin/bash\necho $$ >%s/child\nexec -a forecast %s/bin/real-sim - 0<>%s/endless\n' "$tmp" "$tmp" "$tmp" \
+    >"$tmp/bin/caucus-sim"
 chmod 755 "$tmp/bin/caucus-sim"
 ends_with_parent run root@n1 --what-if --cau-plugin-name exec --cau-plugin-arguments "Id=update;Command=$paper/bin/update"
 
