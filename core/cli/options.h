@@ -113,8 +113,8 @@ struct cau_option {
     uint8_t type;                /* enum cau_option_type */
     uint8_t sets;                /* of enum cau_option_set */
     uint8_t topic, place;        /* in --help: enum cau_option_topic, and where in it */
-    bool most_used;              /* a command's --help shows it */
-    bool ordered; /* NAMES: a sequence; in a set, a name that a later flag repeats counts once */
+    bool ordered;   /* NAMES: a sequence; in a set, a name that a later flag repeats counts once */
+    bool most_used; /* a command's --help shows it */
 };
 
 extern const struct cau_option cau_option_table[];
