@@ -584,7 +584,7 @@ int run_cmd_status(struct run_request *request)
                 request->versions ? fleet_ask_versions(&cluster, &answer.snapshot, told, past)
                                   : NULL;
             JSON_OWNED *continues = continues_find(&answer.snapshot, told);
-            JSON_OWNED *newest = run_newest_result(&answer.snapshot, told);
+            JSON_OWNED *newest = run_newest_result(&answer.snapshot, told, NULL);
             CAU_OWNED char *refusal = role_find_refusal(&answer.snapshot, newest);
             JSON_OWNED *hosts = run_list_not_covered(&answer);
             const struct known known = {&answer, &holder,   told,     &marks,  &items, last,
