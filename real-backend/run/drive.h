@@ -60,7 +60,7 @@ struct run {
     struct run_live live;       /* its path is NULL unless it is open */
     char *report;               /* the text of report.json as it was last folded, or NULL */
     struct cJSON *past;         /* see account/past.h; or NULL */
-    struct cJSON *own_options;  /* see stored_options.h; until `past` takes them */
+    struct cJSON *own_options;  /* see continuation/stored_options.h; until `past` takes them */
     char *earlier_approval;     /* the digest of the approved updates of a run that it continues */
     uint32_t selection_digest;  /* for the plan */
     struct real_backend *backend;
@@ -190,7 +190,8 @@ void run_fetch_earlier(struct run *run);
 /* Warns once if this coordinator has pinned versions without knowing its predecessor's. */
 void run_warn_of_pins(struct run *run);
 
-/* A run that another process of this host left: resume.c. Returns the run's exit code. */
+/* A run that another process of this host left: continuation/resume.c. Returns the run's exit code.
+ */
 int run_resume(struct run *run);
 
 /* With several nodes out at once: which of them may not be, told and put into the plan. */

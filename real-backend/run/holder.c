@@ -8,7 +8,7 @@
 #include "core/driver/words.h"
 #include "core/util/plain.h"
 #include "real-backend/run/account/commands.h"
-#include "real-backend/run/liveness.h"
+#include "real-backend/run/continuation/liveness.h"
 
 /* A living coordinator writes the lock at each heartbeat, and tries again for a while. */
 #define ALIVE_MS (CAU_LOCK_HEARTBEAT_MS + 60000)

@@ -9,17 +9,17 @@
 #include "real-backend/run/account/question.h"
 #include "real-backend/run/audit/selection.h"
 #include "real-backend/run/check/check.h"
+#include "real-backend/run/continuation/liveness.h"
+#include "real-backend/run/continuation/succession.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/history/approved.h"
 #include "real-backend/run/holder.h"
-#include "real-backend/run/liveness.h"
 #include "real-backend/run/marks/auto_rollback.h"
 #include "real-backend/run/nodes.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
-#include "real-backend/run/succession.h"
 
 #include <time.h>
 #include <unistd.h>

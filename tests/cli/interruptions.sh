@@ -1,7 +1,8 @@
 #!/bin/sh
-# Interrupts a run on a paper cluster in a way that a seed chooses, and then does only what `caucus status` prints.
-# Every reachable node must be updated after at most two commands, and a planned run must install only the plan's version.
-# CAUCUS_SEEDS lists the seeds [1 to 100]. Seed modulo 10 is the kind of interruption.
+# interruptions.sh [COUNT]: for COUNT seeds [100], interrupts a run on a paper cluster, and then does only what
+# `caucus status` prints. Every reachable node must be updated after at most two commands, and a planned run must
+# install only the plan's version. CAUCUS_SEEDS lists other seeds. A seed modulo 10 is the kind of interruption.
+export CAUCUS_SEEDS="${CAUCUS_SEEDS:-$(seq "${1:-100}")}" # paper.sh starts this script again, without arguments
 . tests/cli/paper_continue.sh
 
 # pick WORD...: sets $picked to the next random one.
@@ -77,7 +78,7 @@ is_updated() {
     "$CAUCUS" lock show root@n1 --quiet
 }
 
-for seed in ${CAUCUS_SEEDS:-$(seq 100)}; do
+for seed in $CAUCUS_SEEDS; do
     random=$((seed * 7919))
     set -- kill machine stop signal abort pause pause+kill stop+kill failure window
     shift $((seed % 10))

@@ -190,7 +190,7 @@ cat >"$tmp/death.json" <<'END'
  "faults": [{"kind": "coordinator_death", "coordinator": "c1", "when": {"node": "node2", "state": "Installing"}}]}
 END
 ends 5 simulate "$tmp/death.json"
-for line in 'Cause .* node2' 'Now  *node2 ' 'Next .*caucus run --resume'; do
+for line in 'Cause .* node2' 'Now  *node2 ' 'Next .*caucus continue'; do
     expect_wording "$tmp/out" "^$line"
 done
 

@@ -3,10 +3,10 @@
 #include "core/services/evidence.h"
 #include "real-backend/coordinator/services/copies.h"
 #include "real-backend/run/account/account.h"
+#include "real-backend/run/continuation/liveness.h"
 #include "real-backend/run/downtime/service_tracker.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/live.h"
-#include "real-backend/run/liveness.h"
 
 #include <sys/param.h>
 

@@ -4,7 +4,7 @@
 #include "core/driver/password.h"
 #include "core/driver/plan_file.h"
 #include "core/driver/report/items.h"
-#include "real-backend/run/stored_options.h"
+#include "real-backend/run/continuation/stored_options.h"
 
 char *run_cluster_argument(const struct run_request *request)
 {

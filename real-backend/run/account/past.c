@@ -6,10 +6,10 @@
 #include "core/driver/words.h"
 #include "real-backend/coordinator/pins.h"
 #include "real-backend/run/account/account.h"
+#include "real-backend/run/continuation/stored_options.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/notice/notice.h"
-#include "real-backend/run/stored_options.h"
 
 #include <sys/param.h>
 

@@ -6,12 +6,12 @@
 #include "core/driver/report/json_tree.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/check/check.h"
+#include "real-backend/run/continuation/succession.h"
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/saved_plan/paths.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/saved_plan/state.h"
-#include "real-backend/run/succession.h"
 #include "real-backend/run/trusted.h"
 #include "scenarios/format/profile.h"
 

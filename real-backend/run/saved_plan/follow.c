@@ -6,8 +6,8 @@
 #include "core/util/plain.h"
 #include "real-backend/coordinator/download.h"
 #include "real-backend/protocol/approval.h"
+#include "real-backend/run/continuation/stored_options.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
-#include "real-backend/run/stored_options.h"
 
 #define FETCH_MS    10000
 #define FETCH_NODES 3 /* to ask for a plan whose digest was not stored */

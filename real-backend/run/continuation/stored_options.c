@@ -1,5 +1,5 @@
 /* See stored_options.h. */
-#include "real-backend/run/stored_options.h"
+#include "real-backend/run/continuation/stored_options.h"
 
 #include "core/cli/hooks.h"
 #include "core/driver/exit.h"

@@ -1,5 +1,5 @@
 /* See succession.h. */
-#include "real-backend/run/succession.h"
+#include "real-backend/run/continuation/succession.h"
 
 #include "core/cli/calendar.h"
 #include "core/driver/exit.h"

@@ -5,10 +5,10 @@
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/account/commands.h"
 #include "real-backend/run/account/past.h"
+#include "real-backend/run/continuation/liveness.h"
+#include "real-backend/run/continuation/succession.h"
 #include "real-backend/run/holder.h"
-#include "real-backend/run/liveness.h"
 #include "real-backend/run/role/role.h"
-#include "real-backend/run/succession.h"
 
 #include <sys/stat.h>
 #include <unistd.h>

@@ -1,5 +1,5 @@
 /* See liveness.h. */
-#include "real-backend/run/liveness.h"
+#include "real-backend/run/continuation/liveness.h"
 
 #include "core/driver/words.h"
 #include "core/util/file.h"

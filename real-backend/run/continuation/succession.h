@@ -3,8 +3,8 @@
 #ifndef RUN_SUCCESSION_H
 #define RUN_SUCCESSION_H
 
+#include "real-backend/run/continuation/stored_options.h"
 #include "real-backend/run/drive.h"
-#include "real-backend/run/stored_options.h"
 
 /* Does that for a run. If it sets a resting run aside, the answer no longer shows that run. */
 int run_follow_predecessor(struct run *run, struct real_answer *answer);
