@@ -115,6 +115,9 @@ struct cau_rest {
 };
 bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret);
 
+/* Returns how many of its nodes have a result, and sets `*ret_all` to the number of all. */
+uint32_t cau_progress_count_done(const void *data, size_t size, uint32_t *ret_all);
+
 /* Returns the selection_digest of the run's plan, or 0 if the record has none. */
 uint32_t cau_progress_selection(const void *data, size_t size);
 

@@ -87,6 +87,20 @@ bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret)
     return true;
 }
 
+uint32_t cau_progress_count_done(const void *data, size_t size, uint32_t *ret_all)
+{
+    uint32_t done = 0;
+    *ret_all = has_head(data, size) ? (uint32_t)number_at(data, NODES_AT, 4) : 0;
+    for (uint32_t i = 0; i < *ret_all; i++) {
+        size_t at = cau_progress_row_offset(number_at(data, VERSION_AT, 2), i);
+        if (at >= size) {
+            break;
+        }
+        done += ((const uint8_t *)data)[at] == CLASS_DONE;
+    }
+    return done;
+}
+
 uint32_t cau_progress_selection(const void *data, size_t size)
 {
     bool has_one = has_head(data, size) && size >= HEAD_SIZE && number_at(data, VERSION_AT, 2) > 2;

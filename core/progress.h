@@ -25,6 +25,8 @@ static inline size_t cau_progress_row_offset(uint64_t version, size_t row)
                           : HEAD_SIZE + row * ROW_SIZE;
 }
 
+enum { CLASS_WAITING, CLASS_OUT, CLASS_DONE }; /* the first byte of a row */
+
 enum {
     HEAD_PAUSED = 1u,
     HEAD_SOME_SUCCESS = 2u,

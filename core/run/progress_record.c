@@ -24,8 +24,6 @@
 #define MOMENT_MAX (INT64_C(1) << 48) /* beyond the year 10000; sums of such do not overflow */
 #define WORKED_ON  (1u << 1)          /* among the flags: all that older records show of `work` */
 
-enum { CLASS_WAITING, CLASS_OUT, CLASS_DONE };
-
 static inline void put(uint8_t **at, uint64_t value, unsigned bytes)
 {
     /* Written without a loop, so that the compiler makes one store of it. */

@@ -97,6 +97,8 @@ struct run_request {
     const char *as_role;  /* the node on which the self-updating role has started us, or NULL */
     bool no_wait;         /* for a window */
     bool same_options;    /* the flag, which `continue` implies */
+    bool waiting_first;   /* `continue --waiting` */
+    bool ends_pause;      /* see run_end_pause */
     bool selects_undo;    /* the plug-in's arguments were typed for a rollback */
     struct cJSON *stored; /* the record of stored_options.h that applies, or NULL */
     cau_msec dead_stamp;  /* of the lock whose coordinator `continue` has found dead, or 0 */

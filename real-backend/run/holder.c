@@ -174,6 +174,17 @@ bool run_is_set_aside(const struct snapshot *snapshot, struct cau_rest *ret)
                                              ret != NULL ? ret : &(struct cau_rest){0});
 }
 
+bool run_rests_for_role(const struct snapshot *snapshot)
+{
+    size_t size = 0;
+    CAU_OWNED char *data = wire_base64_read(wire_text(snapshot->progress), &size);
+    size_t at = cau_progress_find_waiting(data, size);
+    uint32_t first = cau_progress_selection(data, size);
+    return (run_rests(snapshot, NULL) && (first == 0 || (first & RUN_SELECTION_BY_ROLE) != 0)) ||
+           (at < size &&
+            (cau_progress_selection(data + at, size - at) & RUN_SELECTION_BY_ROLE) != 0);
+}
+
 struct run_progress run_read_progress(const struct snapshot *snapshot)
 {
     size_t size = 0;

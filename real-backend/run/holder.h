@@ -62,6 +62,12 @@ bool run_rests(const struct snapshot *snapshot, struct cau_rest *ret);
 /* The same for a run that waits until another one has ended [SPEC 4.9]. */
 bool run_is_set_aside(const struct snapshot *snapshot, struct cau_rest *ret);
 
+/* The lowest bits of a selection's digest, which scenario_selection_digest leaves clear. */
+enum { RUN_SELECTION_APPROVED = 2, RUN_SELECTION_BY_ROLE = 4 };
+
+/* Does a run of the role rest, or wait behind another? Up to 0.8.0, any run was the role's. */
+bool run_rests_for_role(const struct snapshot *snapshot);
+
 /* What the stored progress says about its run. All zero if there is none. */
 struct run_progress {
     uint32_t selection; /* the digest */

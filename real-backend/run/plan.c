@@ -110,7 +110,15 @@ static int ask(struct run *run)
     for (uint32_t i = 0; i < run->plan.node_count; i++) {
         count += !run->plan.nodes[i].excluded;
     }
-    if (run->plan.mode == CAU_MODE_RECOVER || run->plan.takeover != CAU_TAKEOVER_REFUSE) {
+    if (run->continues && run->plan.window_count > 0 && run->plan.windows[0].opens > run_now()) {
+        const struct cau_options *options = &run->request->options;
+        fprintf(stderr, "The next window opens on %s.\n",
+                cau_calendar_say(options->windows, options->window_count,
+                                 run->plan.windows[0].opens, (char[CAU_MOMENT_MAX]){0}));
+    }
+    bool is_proven = run->request->dead_stamp != 0 && run->other_is_dead;
+    if (run->plan.mode == CAU_MODE_RECOVER ||
+        (run->plan.takeover != CAU_TAKEOVER_REFUSE && !is_proven)) {
         question = format_question_about_other(run);
     } else if (run->continues) {
         question = xasprintf("Continue that run of cluster %s?", run->names.cluster);
@@ -551,8 +559,8 @@ static int begin(struct run *run)
         return CAU_EXIT_INPUT;
     }
     int code = run_phases(run, (run_phase *[]){open_notices, run_plan, run_prepare, ask,
-                                               make_directory, run_save_past, saved_plan_keep,
-                                               run_connect, init_driver, NULL});
+                                               run_end_pause, make_directory, run_save_past,
+                                               saved_plan_keep, run_connect, init_driver, NULL});
     if (code != 0 && run->live.path != NULL) { /* nothing happened yet */
         run_live_remove(&run->live);
     }

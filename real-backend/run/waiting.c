@@ -139,7 +139,14 @@ void run_waiting_end(struct run_waiting *waiting, const struct run *run)
     }
 }
 
-/* ---- `caucus stop` ---- */
+/* ---- `caucus continue` and `caucus stop` ---- */
+
+bool run_waiting_exists(const struct run_request *request, const struct real_cluster *cluster,
+                        const struct real_answer *answer)
+{
+    return ask_entry(&(struct role_place){request, cluster, answer->contact}, WAITING_FIND, "") ==
+           0;
+}
 
 int run_waiting_cancel(const struct run_request *request, const struct real_cluster *cluster,
                        const struct real_answer *answer, bool *ret_any)

@@ -38,6 +38,10 @@ bool run_has_begun(const struct snapshot *snapshot);
 int run_waiting_cancel(const struct run_request *request, const struct real_cluster *cluster,
                        const struct real_answer *answer, bool *ret_any);
 
+/* Returns whether the cluster has the entry of such a run. */
+bool run_waiting_exists(const struct run_request *request, const struct real_cluster *cluster,
+                        const struct real_answer *answer);
+
 /* Removes a request that has done its work of waking. */
 void run_waiting_acknowledge(const struct real_cluster *cluster, const struct real_answer *answer);
 

@@ -9,10 +9,10 @@
 
 static void warn_lock(const struct run_request *request, const struct snapshot *snapshot)
 {
-    if (snapshot->lock.phase != CAU_LOCK_FREE) {
+    if (snapshot->lock.phase != CAU_LOCK_FREE && request->dead_stamp == 0) {
         run_holder_print(request, "note: ", snapshot);
     }
-    if (snapshot->request.id != 0) {
+    if (snapshot->request.id != 0 && !request->ends_pause) {
         bool goes_on = request->take_over || request->when_expired ||
                        (request->command->which == RUN_RUN && run_rests(snapshot, NULL));
         run_say(request, "note: a %s request is pending in the cluster; %s",

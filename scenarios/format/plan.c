@@ -111,10 +111,10 @@ static uint64_t digest(const struct cau_options *options)
     return hash_guard(hash, options);
 }
 
-/* Returns 32 bits of a hash, and never 0. */
+/* Returns 32 bits of a hash, of which the lowest three are 001. */
 static uint32_t fold(uint64_t hash)
 {
-    return (uint32_t)(mix(hash) >> 32) | 1u;
+    return (uint32_t)mix(hash) << 3 | 1u;
 }
 
 uint32_t scenario_selection_digest(const struct cau_options *options)

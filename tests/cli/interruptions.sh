@@ -64,7 +64,8 @@ follow_status() {
     commands=0
     while ends 0 status root@n1 --details && ! is_updated; do
         cat "$tmp/out" >>"$tmp/story"
-        command=$(sed -n 's/^Next .*`\(caucus [^`]*\)`.*/\1/p' "$tmp/out" | head -n 1)
+        # Nobody brings back a lost node here, so the step for that case comes first.
+        command=$( (grep '^Next .*cannot return' "$tmp/out" || grep '^Next' "$tmp/out") | sed -n 's/.*`\(caucus [^`]*\)`.*/\1/p' | head -n 1)
         [ -n "$command" ] && [ $((commands += 1)) -le 2 ] || return 1
         eval "$command" >>"$tmp/story" 2>&1 || echo "exit code $?" >>"$tmp/story"
         wait "$coordinator" 2>/dev/null || :

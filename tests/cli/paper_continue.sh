@@ -15,13 +15,18 @@ window_around_now() {
     echo "daily $(date -u -d '-1 hour' +%H:%M)-$(date -u -d '+2 hours' +%H:%M) UTC"
 }
 
-# lose_machine MINUTES: the coordinator was on another machine, and renewed its lock that long ago.
-lose_machine() {
-    rm -rf "$tmp/runs"
+# move_coordinator MINUTES: the lock says that it was renewed that long ago, on another machine.
+move_coordinator() {
     holder=$(crm_attribute --name caucus-holder --query --quiet | base64 -d | jq -c '.identity = "elsewhere"' | base64 -w 0)
     stamp=$(crm_attribute --name caucus-lock --query --quiet | grep -oE '\b[0-9]{13}\b')
     flock "$paper/lock" sed -i -e "/name=\"caucus-lock\"/s/$stamp/$((stamp - $1 * 60000))/" \
         -e "s|\(name=\"caucus-holder\" value=\"\)[^\"]*|\1$holder|" "$paper/cib"
+}
+
+# lose_machine MINUTES
+lose_machine() {
+    rm -rf "$tmp/runs"
+    move_coordinator "$1"
 }
 
 # add_node: n9 joins the cluster, without any update.

@@ -267,6 +267,24 @@ static void advise_on_run(struct cau_items *items, const struct snapshot *snapsh
     }
 }
 
+/* A node that is down would count against max_failed_nodes again. */
+static void advise_on_lost_nodes(struct cau_items *items, const struct snapshot *snapshot,
+                                 const struct cau_standing *standing)
+{
+    STRV down = cau_standing_nodes_with(standing, CAU_CONDITION_DOWN);
+    bool has_spare_vote = false;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        has_spare_vote |=
+            snapshot->nodes[i].facts.member && run_can_be_missed(snapshot, &snapshot->nodes[i]);
+    }
+    CAU_OWNED char *names = strv_join(&down, ",");
+    CAU_TEXT(flag);
+    cau_text_flag(&flag, "--exclude", names);
+    if (down.count > 0 && has_spare_vote) {
+        CAU_ADD(items, CAU_ADVICE_RUN_WITHOUT, .nodes = &down, .extra = flag.data + 1);
+    }
+}
+
 static void add_owed_work(struct cau_items *items, const struct snapshot *snapshot)
 {
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
@@ -276,6 +294,45 @@ static void add_owed_work(struct cau_items *items, const struct snapshot *snapsh
         if (snapshot->nodes[i].facts.standby == CAU_STANDBY_OURS) {
             CAU_ADD(items, CAU_ITEM_RESUME_OWED, .node = snapshot->nodes[i].name);
         }
+    }
+}
+
+static void advise_on_next_run(struct cau_items *ret, const struct run_request *request,
+                               const struct snapshot *snapshot, const struct run_told *told,
+                               const struct marks *marks, const cJSON *last_result,
+                               const cJSON *past, const struct cau_standing *standing)
+{
+    struct cau_rest rest;
+    if (run_rests(snapshot, &rest) && !past_is_unfinished_beside(past, rest.run)) {
+        JSON_OWNED *continues = continues_find(snapshot, told);
+        if (!json_get_bool(continues, "ByRole") && !rest.handed_over) {
+            cau_replace(&ret->run, xasprintf("caucus continue %s", ret->cluster));
+            CAU_ADD(ret, CAU_ADVICE_RESUME,
+                    .condition = json_get_bool(continues, "NoWait")
+                                     ? "in that window, "
+                                     : "if its coordinator is no longer waiting, ");
+        }
+        return;
+    }
+    if (snapshot->lock.phase != CAU_LOCK_FREE) {
+        return; /* a new run would be refused */
+    }
+    marks_advise(ret, marks, request, past);
+    failing_advise(ret, past, marks);
+    STRV owing =
+        cau_standing_nodes_with(standing, CAU_CONDITION_SUSPENDED | CAU_CONDITION_RESTART_NEEDED);
+    run_list_unfinished(&owing, last_result, past);
+    bool is_unfinished =
+        cJSON_IsFalse(json_get(past, "Finished")) && json_count(json_get(past, "Former")) == 0;
+    if (marks->count == 0 && (owing.count > 0 || standing->ban_count > 0 || is_unfinished)) {
+        CAU_ADD(ret, CAU_ADVICE_RUN_AGAIN,
+                .condition = cau_items_have_steps(ret) ? "after that, " : NULL);
+    }
+    if (marks->count == 0 && is_unfinished) {
+        advise_on_lost_nodes(ret, snapshot, standing);
+    }
+    if (run_rests(snapshot, NULL)) {
+        CAU_ADD(ret, CAU_ADVICE_CONTINUE_WAITING, 0);
     }
 }
 
@@ -319,30 +376,5 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
         return;
     }
     cau_items_add_repairs(ret, &standing);
-    struct cau_rest rest;
-    if (run_rests(snapshot, &rest) && !past_is_unfinished_beside(past, rest.run)) {
-        JSON_OWNED *continues = continues_find(snapshot, told);
-        if (!json_get_bool(continues, "ByRole") && !rest.handed_over) {
-            cau_replace(&ret->run, xasprintf("caucus continue %s", ret->cluster));
-            CAU_ADD(ret, CAU_ADVICE_RESUME,
-                    .condition = json_get_bool(continues, "NoWait")
-                                     ? "in that window, "
-                                     : "if its coordinator is no longer waiting, ");
-        }
-        return;
-    }
-    if (snapshot->lock.phase != CAU_LOCK_FREE) {
-        return; /* a new run would be refused */
-    }
-    marks_advise(ret, marks, request, past);
-    failing_advise(ret, past, marks);
-    STRV owing =
-        cau_standing_nodes_with(&standing, CAU_CONDITION_SUSPENDED | CAU_CONDITION_RESTART_NEEDED);
-    run_list_unfinished(&owing, last_result, past);
-    bool is_unfinished =
-        cJSON_IsFalse(json_get(past, "Finished")) && json_count(json_get(past, "Former")) == 0;
-    if (marks->count == 0 && (owing.count > 0 || standing.ban_count > 0 || is_unfinished)) {
-        CAU_ADD(ret, CAU_ADVICE_RUN_AGAIN,
-                .condition = cau_items_have_steps(ret) ? "after that, " : NULL);
-    }
+    advise_on_next_run(ret, request, snapshot, told, marks, last_result, past, &standing);
 }

@@ -9,17 +9,20 @@
 #include "real-backend/run/continuation/succession.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/role/role.h"
+#include "real-backend/run/waiting.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define GO_ON       (-1) /* in place of an exit code */
-#define WAIT_POLL_S 2
+#define GO_ON        (-1) /* in place of an exit code */
+#define WAIT_POLL_MS 2000
 
 struct task {
     struct run_request *request;
     struct real_cluster cluster;
     struct real_answer answer;
+    cau_msec answer_due; /* from the coordinator that has the lock */
+    bool has_asked;
 };
 
 static void task_clear(struct task *task)
@@ -43,21 +46,15 @@ static int end_pause(const struct task *task)
     return run_send_request(task->request, &task->cluster, &task->answer, CAU_REQUEST_RESUME);
 }
 
-/* Asks a coordinator to end any pause. One that accepts this has proven that it lives. Returns
- * GO_ON if it does not answer in time, or has ended. */
-static int ask_coordinator(struct task *task)
+static bool is_stopping(const struct task *task)
 {
-    const struct snapshot *snapshot = &task->answer.snapshot;
-    int code = end_pause(task);
-    for (cau_msec limit = run_now() + RUN_REQUEST_MS; code == 0 && run_now() < limit;) {
-        usleep(RUN_POLL_MS * 1000);
-        code = run_refresh(task->request, &task->cluster, &task->answer);
-        if (code == 0 && (snapshot->request.id == 0 || !run_lock_is_run(&snapshot->lock))) {
-            return run_lock_is_run(&snapshot->lock) ? conclude(task->request, "the run continues")
-                                                    : GO_ON;
-        }
-    }
-    return code != 0 ? code : GO_ON;
+    return run_read_progress(&task->answer.snapshot).stopping != CAU_WHY_NONE;
+}
+
+/* Returns whether a coordinator has accepted the last request, and thus proven that it lives. */
+static bool has_answered(const struct task *task)
+{
+    return task->has_asked && task->answer.snapshot.request.id == 0;
 }
 
 static bool may_have_coordinator(const struct task *task)
@@ -67,53 +64,69 @@ static bool may_have_coordinator(const struct task *task)
         return false;
     }
     enum run_liveness liveness = run_find_liveness(snapshot);
-    return liveness == RUN_ALIVE || (liveness == RUN_UNKNOWN && !task->request->take_over);
+    /* A silent one is asked too, because the clocks may differ. */
+    bool may_answer = run_now() < task->answer_due || has_answered(task);
+    return liveness == RUN_ALIVE || (liveness != RUN_DEAD && !task->request->take_over &&
+                                     (liveness == RUN_UNKNOWN || may_answer));
 }
 
-/* Returns GO_ON once the lock is free, or its coordinator counts as dead. */
-static int wait_for_coordinator(struct task *task)
+/* Returns 0 if it is worth waiting for a coordinator that has not answered, or is stopping. */
+static int announce_wait(const struct task *task)
 {
     const struct run_request *request = task->request;
-    const struct snapshot *snapshot = &task->answer.snapshot;
-    if (!may_have_coordinator(task)) {
-        return GO_ON;
-    }
-    bool is_stopping = run_read_progress(snapshot).stopping != CAU_WHY_NONE;
-    bool is_alive = run_find_liveness(snapshot) == RUN_ALIVE;
-    if (request->options.what_if ||
-        (is_alive && !is_stopping && stored_options_are_typed(request))) {
-        run_holder_print(request, "refused: the options cannot apply, because ", snapshot);
-        return CAU_EXIT_LOCKED;
-    }
-    int code = is_stopping ? GO_ON : ask_coordinator(task);
-    if (code != GO_ON || !may_have_coordinator(task)) {
-        return code;
-    }
-    if (!run_can_confirm(request) || (is_alive && !is_stopping)) {
+    bool is_alive = run_find_liveness(&task->answer.snapshot) == RUN_ALIVE;
+    if (!run_can_confirm(request) || (is_alive && !is_stopping(task))) {
         run_say(request, "%s",
-                is_stopping ? "the run is stopping; continue it once it has ended"
-                            : "no answer from the run within 10 s; it will continue when its "
-                              "coordinator is back");
+                is_stopping(task) ? "the run is stopping; continue it once it has ended"
+                                  : "no answer from the run within 10 s; it will continue when its "
+                                    "coordinator is back");
         return CAU_EXIT_FAILED;
     }
     run_holder_print(request,
-                     is_stopping ? "note: the run is stopping: " : "note: no answer: ", snapshot);
+                     is_stopping(task) ? "note: the run is stopping: " : "note: no answer: ",
+                     &task->answer.snapshot);
     run_say(
         request, "note: waiting until it has ended%s",
         is_alive
             ? ""
             : ", or has been silent for 6 minutes; if you know that it is dead, add --take-over");
-    while (may_have_coordinator(task)) {
-        sleep(WAIT_POLL_S);
-        if ((code = run_refresh(request, &task->cluster, &task->answer)) != 0) {
-            return code;
+    return 0;
+}
+
+/* Asks the coordinator to end any pause. Returns GO_ON once the lock is free, or its coordinator
+ * counts as dead. A stop that is still to be accepted serves as the question. */
+static int wait_for_coordinator(struct task *task)
+{
+    const struct run_request *request = task->request;
+    const struct snapshot *snapshot = &task->answer.snapshot;
+    task->answer_due = run_now() + RUN_REQUEST_MS;
+    if (!may_have_coordinator(task)) {
+        return GO_ON;
+    }
+    if (request->options.what_if || (run_find_liveness(snapshot) == RUN_ALIVE &&
+                                     !is_stopping(task) && stored_options_are_typed(request))) {
+        run_holder_print(request, "refused: the options cannot apply, because ", snapshot);
+        return CAU_EXIT_LOCKED;
+    }
+    bool is_stop_due = snapshot->request.id != 0 && snapshot->request.kind == CAU_REQUEST_STOP;
+    int code = is_stop_due ? 0 : end_pause(task);
+    task->has_asked = true;
+    task->answer_due = run_now() + RUN_REQUEST_MS;
+    for (bool waits = false; code == 0;) {
+        usleep((waits ? WAIT_POLL_MS : RUN_POLL_MS) * 1000);
+        if ((code = run_refresh(request, &task->cluster, &task->answer)) != 0 ||
+            !may_have_coordinator(task)) {
+            return code != 0 ? code : GO_ON;
         }
-        if (snapshot->request.id == 0 && may_have_coordinator(task) &&
-            run_read_progress(snapshot).stopping == CAU_WHY_NONE) {
+        if (has_answered(task) && !is_stopping(task)) {
             return conclude(request, "the run continues");
         }
+        if (!waits && run_now() >= task->answer_due) {
+            waits = true;
+            code = announce_wait(task);
+        }
     }
-    return GO_ON;
+    return code;
 }
 
 static bool has_same_nodes(const struct task *task)
@@ -139,13 +152,16 @@ static bool can_resume(const struct task *task, const char *directory)
            !ends_with(directory, WIRE_ROLE_ENDING);
 }
 
-static int resume(struct run_request *request, const char *directory)
+static int resume(const struct task *task, const char *directory)
 {
+    struct run_request *request = task->request;
     if (run_live_is_in_use(directory)) {
         return conclude(request, "the run continues; its coordinator is on this machine");
     }
-    CAU_OWNED char *question = xasprintf("Resume the run in %s?", directory);
+    CAU_OWNED char *question =
+        xasprintf("Continue that run of cluster %s?", capture_name(&task->answer));
     int code = run_confirm(request, question);
+    code = code == 0 && request->ends_pause ? end_pause(task) : code;
     request->resume = true;
     request->resume_dir = directory;
     request->same_options = false;
@@ -185,16 +201,11 @@ static int coordinate(struct task *task, const cJSON *past, enum stored_use use)
 
 static void log_state(const struct task *task, const char *id, const char *state)
 {
-    const struct snapshot *snapshot = &task->answer.snapshot;
-    CAU_TEXT(nodes);
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        if (snapshot->nodes[i].facts.standby == CAU_STANDBY_OURS) {
-            cau_text_item(&nodes, ", ", "%s", snapshot->nodes[i].name);
-        }
-    }
-    run_say(task->request, "note: run %.8s %s%s%s%s", id, state,
-            nodes.size > 0 ? "; it first returns " : "", nodes.data,
-            nodes.size > 0 ? " to service" : "");
+    size_t size = 0;
+    CAU_OWNED void *progress = wire_base64_read(task->answer.snapshot.progress, &size);
+    uint32_t all, done = cau_progress_count_done(progress, size, &all);
+    run_say(task->request, "note: run %.8s has finished %u of %u nodes, and %s", id, done, all,
+            state);
 }
 
 /* The run has a dead coordinator, or is waiting for a window or another coordinator. */
@@ -208,34 +219,33 @@ static int continue_unfinished(struct task *task, struct cau_guid run)
     JSON_OWNED *past =
         past_fetch_options(request, &task->cluster, &task->answer, NULL, cau_word_guid(run, id));
     const cJSON *record = past_last_options(past);
-    bool is_held_up = progress.is_paused || snapshot->request.id != 0;
-    int code = is_held_up && !request->options.what_if ? end_pause(task) : 0;
-    if (code != 0) {
-        return code;
+    request->ends_pause =
+        (progress.is_paused || snapshot->request.id != 0) && !request->options.what_if;
+    if (!is_locked &&
+        (is_up_to_role(task, record) || (request->ends_pause && !run_can_confirm(request)))) {
+        int code = request->ends_pause ? end_pause(task) : 0;
+        return code != 0 ? code
+                         : conclude(request, "the run is waiting for its next window or "
+                                             "coordinator, and continues then");
     }
-    if (!is_locked && (is_up_to_role(task, record) || (is_held_up && !run_can_confirm(request)))) {
-        return conclude(
-            request, "the run is waiting for its next window or coordinator, and continues then");
-    }
-    bool is_held_by_hand =
-        snapshot->lock.phase != CAU_LOCK_FREE && !run_lock_has_expired(&snapshot->lock);
-    if (is_locked ? request->options.what_if : is_held_by_hand) {
-        return run_holder_refuse(request, snapshot);
+    if (!is_locked && snapshot->lock.phase != CAU_LOCK_FREE &&
+        !run_lock_has_expired(&snapshot->lock)) {
+        return run_holder_refuse(request, snapshot); /* a person holds the lock */
     }
     log_state(task, id,
-              !is_locked ? "is waiting for a window or a coordinator"
-              : progress.stopping != CAU_WHY_NONE
-                  ? "lost its coordinator while it was stopping, and ends now; continue it "
-                    "again after that"
-                  : "has lost its coordinator");
+              !is_locked                          ? "is waiting for a window or a coordinator"
+              : progress.stopping != CAU_WHY_NONE ? "was stopping when it lost its coordinator; it "
+                                                    "ends now, so continue it again after that"
+                                                  : "has lost its coordinator");
     CAU_OWNED char *directory =
         run_live_find(is_locked ? cau_word_guid(snapshot->lock.owner, owner)
                                 : json_get_string(record, "Coordinator", ""));
-    if (can_resume(task, directory) && has_same_nodes(task)) {
+    bool resumes = can_resume(task, directory) && has_same_nodes(task);
+    if (resumes || request->options.what_if) {
         if (record != NULL) {
             stored_options_print(request, record);
         }
-        return resume(request, directory);
+        return resumes ? resume(task, directory) : 0;
     }
     request->take_over = is_locked;
     request->dead_stamp = is_locked ? snapshot->lock.stamp : 0;
@@ -258,13 +268,27 @@ static int continue_ended(struct task *task, cJSON *past)
 {
     struct run_request *request = task->request;
     bool is_finished = json_get_bool(past, "Finished");
+    if (run_waiting_exists(request, &task->cluster, &task->answer)) {
+        run_say(request, "refused: a run of another machine is waiting for its first window; "
+                         "continue it there, or cancel it with `caucus stop`");
+        return CAU_EXIT_REFUSED;
+    }
     if (json_get(past, "RunId") == NULL) {
         run_say(request, "there is no run to continue on cluster %s", capture_name(&task->answer));
         return CAU_EXIT_REFUSED;
     }
-    if (is_finished && !has_leftovers(&task->answer.snapshot) &&
-        !stored_options_are_typed(request)) {
-        return conclude(request, "nothing remains: the last run has succeeded");
+    if (json_get(past, "Finished") == NULL && !stored_options_are_typed(request)) {
+        run_say(
+            request,
+            "refused: an earlier version made the last run; `caucus status` shows what remains");
+        return CAU_EXIT_REFUSED;
+    }
+    if (is_finished && !has_leftovers(&task->answer.snapshot)) {
+        fprintf(request->json ? stderr : stdout,
+                "nothing remains of the last run, %.8s, which succeeded on %.10s; `caucus run` "
+                "starts a new one\n",
+                json_get_string(past, "RunId", ""), json_get_string(past, "Timestamp", ""));
+        return 0;
     }
     if (is_finished) { /* what remains after a rollback is the update */
         cJSON_DeleteItemFromObjectCaseSensitive(past, "Rollback");
@@ -317,8 +341,13 @@ int run_cmd_continue(struct run_request *request)
     }
     JSON_OWNED *past = past_fetch_options(request, &task.cluster, &task.answer, NULL, NULL);
     CAU_OWNED char *directory = find_newer_directory(&task, past);
-    if (run_rests(snapshot, &rest) && !past_is_unfinished_beside(past, rest.run)) {
+    if (run_rests(snapshot, &rest) &&
+        (request->waiting_first || !past_is_unfinished_beside(past, rest.run))) {
         return continue_unfinished(&task, rest.run);
     }
-    return directory != NULL ? resume(request, directory) : continue_ended(&task, past);
+    if (directory == NULL) {
+        return continue_ended(&task, past);
+    }
+    run_say(request, "note: the run in %s has not begun yet", directory);
+    return resume(&task, directory);
 }

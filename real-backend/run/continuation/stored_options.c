@@ -17,9 +17,10 @@
 #define OPTIONS CAU_AT_END(cau_options_done) struct cau_options
 
 #define NOT_STORED  "force confirm what_if credential only_failed_of cluster_name"
+#define SCRIPTS     "pre_update_script post_update_script"
 #define FOR_ONE_RUN "retry_suspects keep_suspects"
 #define SELECTING                                                                                  \
-    "cau_plugin_name cau_plugin_arguments security cve advisory package exclude_package"
+    "nodes cau_plugin_name cau_plugin_arguments security cve advisory package exclude_package"
 #define FOR_UPDATES                                                                                \
     "nodes exclude auto_rollback allow_failing_services keep_old_packages os_rolling_upgrade "     \
     "update_cluster_functional_level"
@@ -58,7 +59,7 @@ static bool may_keep(const struct cau_options *options, const struct cau_option 
                      bool is_local)
 {
     const struct cau_value value = cau_option_get(options, option, (char[CAU_UNIT_MAX]){0});
-    bool may = is_local || !is_among(option, "pre_update_script post_update_script");
+    bool may = is_local || !is_among(option, SCRIPTS);
     if (value.kind == CAU_VALUE_TEXT) {
         CAU_OWNED char *shown = cau_redact(wire_text(value.text));
         may &= streq(shown, wire_text(value.text));
@@ -188,11 +189,13 @@ void stored_options_print(const struct run_request *request, const cJSON *record
         CAU_OWNED char *value = xcheck(cJSON_PrintUnformatted(member));
         cau_text_item(&text, ", ", "%s %s", member->string, value);
     }
+    JSON_FOR_EACH (name, json_get_array(record, "Omitted")) {
+        cau_text_item(&text, ", ", "%s " CAU_REDACTED, wire_text(cJSON_GetStringValue(name)));
+    }
     if (json_get_string(record, "Skip", NULL) != NULL) {
         cau_text_item(&text, ", ", "skip %s", json_get_string(record, "Skip", NULL));
     }
-    run_say(request, "note: the options of run %.8s apply: %s",
-            json_get_string(record, "RunId", ""),
+    run_say(request, "note: options: %s",
             text.size > 0 ? cau_plain_line(text.data) : "all defaults");
 }
 
@@ -255,10 +258,12 @@ static void merge_option(struct merge *merge, const cJSON *record, const struct 
     STRV omitted = cau_context_lines(record, "Omitted");
     bool is_omitted = strv_contains(&omitted, option->name);
     bool is_planned = json_get_string(record, "Plan", NULL) != NULL;
-    /* The nodes that a run has finished would not get another selection. */
+    /* The nodes that a run has finished would not get another selection. A plan has the checksums
+     * of its scripts. */
     bool is_fixed = is_planned ||
                     (use == STORED_TO_CONTINUE && merge->is_strict && is_among(option, SELECTING));
-    bool is_free = !is_fixed || is_omitted || !is_stored(option) || is_among(option, "notify");
+    bool is_free = !is_fixed || is_omitted || !is_stored(option) ||
+                   is_among(option, "exclude notify " SCRIPTS);
     bool is_dropped = (use != STORED_TO_CONTINUE && !is_planned && is_among(option, FOR_ONE_RUN)) ||
                       (use == STORED_TO_UNDO && is_among(option, FOR_UPDATES));
     bool is_typed = cau_option_is_given(&merge->typed, option);
@@ -266,6 +271,13 @@ static void merge_option(struct merge *merge, const cJSON *record, const struct 
         append_flag(&merge->overridden, option);
     }
     if (is_typed && is_free) {
+        for (uint32_t i = 0;
+             is_among(option, "exclude") && !is_dropped && i < merge->stored.exclude_count; i++) {
+            CAU_OWNED char *why = NULL; /* a further exclusion must not end an earlier one */
+            if (snapshot_find_node(merge->snapshot, merge->stored.exclude[i]) != NULL) {
+                cau_option_set_text(&merge->typed, option, merge->stored.exclude[i], &why);
+            }
+        }
         copy_option(merge, &merge->typed, option);
     } else if (is_omitted && cau_option_is_given(&merge->file, option)) {
         copy_option(merge, &merge->file, option);
@@ -298,8 +310,8 @@ static int check_merge(const struct merge *merge, const struct run_request *requ
     bool is_strict = merge->is_strict;
     if (merge->missing.size > 0) {
         run_say(request,
-                "%s: run %.8s had %s, whose value is not stored, because it names a program or may "
-                "hold a secret; give it again%s",
+                "%s: run %.8s had %s, which is not taken from the cluster, because it names a "
+                "program or may hold a secret; give it again%s",
                 is_strict ? "refused" : "warning", json_get_string(request->stored, "RunId", ""),
                 merge->missing.data,
                 json_get_bool(request->stored, "ByRole") ? ", as `caucus role show` prints it"
@@ -348,13 +360,16 @@ int stored_options_apply(struct run_request *request, const struct snapshot *sna
         !cau_option_is_given(&merge.result, cau_option_find("notify"))) {
         run_say(request, "note: no notices are sent, unless you give --notify again");
     }
-    stored_options_print(request, stored);
+    CAU_OWNED char *address = xstrdup(request->cluster);
+    free(plan_make_paths_absolute(&address, &merge.result)); /* as a plan has them */
     cau_options_done(&request->options);
     cau_options_copy(&request->options, &merge.result);
     if (request->skip == NULL && json_get_string(stored, "Skip", NULL) != NULL) {
         request->skip = xstrdup(json_get_string(stored, "Skip", NULL));
     }
     request->no_wait |= json_get_bool(stored, "NoWait");
+    JSON_OWNED *merged = stored_options_describe(request);
+    stored_options_print(request, merged);
     if (request->options.policy.rollback &&
         (use == STORED_TO_REPEAT || merge.typed.policy.rollback)) {
         request->operand = json_get_string(stored, "Undo", request->operand);

@@ -3,6 +3,7 @@
 
 #include "core/cli/calendar.h"
 #include "core/driver/exit.h"
+#include "core/util/file.h"
 #include "real-backend/run/account/commands.h"
 #include "real-backend/run/account/past.h"
 #include "real-backend/run/audit/selection.h"
@@ -14,22 +15,56 @@ bool run_takes_over(const struct run_request *request, const struct snapshot *sn
     return request->take_over || (request->as_role != NULL && run_holder_is_role(snapshot));
 }
 
+/* A list of approved updates is a selection. The rules of a fleet only say what is safe today, and
+ * a plan is compared by its own digest. */
+static bool has_approved_list(const struct run_request *request)
+{
+    size_t size = 0;
+    if (request->approved == NULL || request->plan.json != NULL) {
+        return json_get_string(request->stored, "Approved", NULL) != NULL &&
+               json_get_string(request->stored, "Plan", NULL) == NULL;
+    }
+    CAU_OWNED char *why = NULL, *text = cau_read_file(request->approved, &size, &why);
+    JSON_OWNED *json = text != NULL ? json_parse(text, size, &why) : NULL;
+    return json_get_number(json, "caucus_approved", 0) != 2;
+}
+
+static uint32_t digest_selection(const struct run_request *request)
+{
+    return scenario_selection_digest(&request->options) |
+           (has_approved_list(request) ? RUN_SELECTION_APPROVED : 0u);
+}
+
 bool run_sets_aside(const struct run_request *request, const struct snapshot *snapshot,
                     bool is_planned)
 {
     const struct cau_options *options = &request->options;
     CAU_AT_END(cau_options_done) struct cau_options defaults;
     cau_options_init(&defaults);
-    struct run_progress rest = run_read_progress(snapshot);
-    uint32_t own = scenario_selection_digest(options);
-    if (rest.is_rollback || request->take_over || request->when_expired ||
-        request->as_role != NULL ||
+    const struct run_progress rest = run_read_progress(snapshot);
+    uint32_t own = digest_selection(request);
+    bool is_own_role = request->as_role != NULL &&
+                       (rest.selection == 0 || (rest.selection & RUN_SELECTION_BY_ROLE) != 0);
+    if (rest.is_rollback || request->take_over || request->when_expired || is_own_role ||
         (is_planned && request->plan.json == NULL && own == scenario_selection_digest(&defaults))) {
         return false;
     }
-    /* Up to 0.8.0, the progress has no selection. */
-    return rest.selection != 0 ? own != rest.selection
-                               : selection_is_narrow(options) || options->policy.rollback;
+    if (rest.selection == 0) { /* up to 0.8.0, the progress has none */
+        return selection_is_narrow(options) || options->policy.rollback;
+    }
+    /* The role leaves a person's run alone. Approved updates apply without being named again. */
+    return (own | (rest.selection & (RUN_SELECTION_APPROVED | RUN_SELECTION_BY_ROLE))) !=
+               rest.selection ||
+           request->as_role != NULL;
+}
+
+int run_end_pause(struct run *run)
+{
+    RUN_ANSWER answer = {0};
+    int code = run->request->ends_pause ? run_refresh(run->request, &run->cluster, &answer) : 0;
+    return code != 0 || !run->request->ends_pause
+               ? code
+               : run_send_request(run->request, &run->cluster, &answer, CAU_REQUEST_RESUME);
 }
 
 int run_use_same_options(struct run_request *request, const struct real_cluster *cluster,
@@ -106,7 +141,8 @@ int run_follow_predecessor(struct run *run, struct real_answer *answer)
     bool rests = run_rests(snapshot, &rest);
     const char *repeated = json_get_string(request->stored, "RunId", "");
     cau_word_guid(rest.run, id);
-    run->selection_digest = scenario_selection_digest(&request->options);
+    uint32_t by_role = request->as_role != NULL ? RUN_SELECTION_BY_ROLE : 0u;
+    run->selection_digest = digest_selection(request) | by_role;
     if (code == 0 && (rests || saved_plan_is_takeover(run, answer))) {
         JSON_OWNED *past = past_fetch_options(request, &run->cluster, answer, NULL, id);
         const cJSON *record = past_last_options(past);

@@ -18,6 +18,9 @@ int run_use_same_options(struct run_request *request, const struct real_cluster 
 bool run_sets_aside(const struct run_request *request, const struct snapshot *snapshot,
                     bool is_planned);
 
+/* Once `caucus continue` is confirmed, replaces a pause or a stop that the run has not yet seen. */
+int run_end_pause(struct run *run);
+
 /* Pacemaker runs the role on one node only, so an earlier coordinator of it is dead. */
 bool run_takes_over(const struct run_request *request, const struct snapshot *snapshot);
 

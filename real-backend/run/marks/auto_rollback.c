@@ -57,6 +57,7 @@ static void make_request(const struct run *update, struct auto_rollback *rollbac
     request->plan = (struct saved_plan){0};
     request->out = request->approved = request->resume_dir = NULL;
     request->resume = request->take_over = request->when_expired = request->same_options = false;
+    request->ends_pause = false;
     request->stored = NULL;
     request->dead_stamp = 0;
     make_options(update, &request->options);

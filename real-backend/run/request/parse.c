@@ -73,6 +73,7 @@ static const struct cau_flag flags[] = {
     {.what = "Continuing a run"},
     {"--same-options", NULL, "start from the options of the cluster's last update", CAU_FLAG_TRUTH,
      RUN_RUN, AT(same_options)},
+    {"--waiting", NULL, NULL, CAU_FLAG_TRUTH, RUN_RUN, AT(waiting_first)},
     {"--resume", "[DIR]", "continue an interrupted run of this host: the latest, or the one in DIR",
      CAU_FLAG_CALL, RUN_RUN, .take = take_resume, .follows = is_resumed},
     {"--if-any", NULL, "with --resume: succeed when there is nothing to resume", CAU_FLAG_TRUTH,
@@ -83,7 +84,7 @@ static const struct cau_flag flags[] = {
      "like --take-over, but first wait until the lock has not been renewed for an hour",
      CAU_FLAG_TRUTH, RUN_RUN, AT(when_expired)},
     {"--no-wait", NULL,
-     "exit with 5 instead of waiting for a window; `caucus continue` continues the run",
+     "exit with 5 instead of waiting for a window; the same command continues the run",
      CAU_FLAG_TRUTH, RUN_RUN, AT(no_wait)},
     {.what = "Self-updating"},
     {"--schedule", "RULE...",
@@ -502,6 +503,9 @@ static int check_flags(const struct run_request *request)
     if (request->versions && !request->json) {
         return wrong(request, "--versions", "works only with --format json");
     }
+    if (request->waiting_first && !streq(request->command->name, "continue")) {
+        return wrong(request, "--waiting", "works only with `caucus continue`");
+    }
     if (request->if_any && !request->resume) {
         return wrong(request, "--if-any", "works only with --resume");
     }
@@ -672,6 +676,9 @@ static void print_flags(const struct cau_command *command, bool whole)
     if (streq(command->name, "continue")) {
         puts("\nOptions:");
         cau_flags_row(stdout, "--force", NULL, "do not ask for confirmation");
+        cau_flags_row(
+            stdout, "--waiting", NULL,
+            "continue the run that waits for its window, although a later one is unfinished");
         cau_flags_row(stdout, "--no-wait", NULL, "exit with 5 instead of waiting for a window");
         cau_flags_row(stdout, "--take-over", NULL,
                       "take the lock at once; you know that its coordinator is dead");

@@ -103,7 +103,7 @@ static enum standing follow(const struct role *role, const struct role_place *pl
         return UNKNOWN;
     }
     bool ours = run_holder_is_role(&answer.snapshot);
-    if (!ours && !run_rests(&answer.snapshot, NULL) && !run_is_set_aside(&answer.snapshot, NULL)) {
+    if (!ours && !run_rests_for_role(&answer.snapshot)) {
         return NO_RUN;
     }
     role_mark_begun(role, place);

@@ -122,7 +122,13 @@ static int compare(const struct run *run, const struct real_answer *answer, char
     if (reason == NULL) {
         return 0;
     }
-    if (!saved_plan_must_wind_up(run, answer)) {
+    /* A program that was just typed wrongly is no reason to end the run. */
+    const struct run_request *request = run->request;
+    bool may_be_typo =
+        request->same_options && (run_request_has_setting(request, "pre_update_script") ||
+                                  run_request_has_setting(request, "post_update_script") ||
+                                  run_request_has_setting(request, "gate"));
+    if (may_be_typo || !saved_plan_must_wind_up(run, answer)) {
         return saved_plan_refuse(run, answer, reason, details);
     }
     *ret_stop = xasprintf("%s:%s", reason, details);

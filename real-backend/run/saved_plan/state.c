@@ -119,15 +119,27 @@ static void add_corosync(struct strv *lines, const char *keys)
     }
 }
 
-static void add_script(struct strv *lines, const char *path, const char *key)
+/* A script counts by its content, since another machine may have it under another path. */
+static void add_script(struct strv *lines, const char *path, const char *key, const cJSON *plan)
 {
     char digest[SHA256_HEX_SIZE];
     size_t size = 0;
-    if (path != NULL) {
-        CAU_OWNED char *why = NULL, *text = cau_trust_read(path, &size, &why);
-        strv_addf(lines, "script %s: %s", path,
-                  text != NULL ? digest_with_key(key, path, text, size, digest) : why);
+    if (path == NULL) {
+        return;
     }
+    CAU_OWNED char *why = NULL, *text = cau_trust_read(path, &size, &why);
+    JSON_FOR_EACH (planned, text != NULL ? json_get(plan, "Configuration") : NULL) {
+        const char *line = wire_text(cJSON_GetStringValue(planned)),
+                   *name = skip_prefix(line, "script ");
+        const char *end = name != NULL ? strrchr(name, ':') : NULL;
+        CAU_OWNED char *label = end != NULL ? xstrndup(name, (size_t)(end - name)) : NULL;
+        if (label != NULL && ends_with(end, digest_with_key(key, label, text, size, digest))) {
+            strv_add(lines, line);
+            return;
+        }
+    }
+    strv_addf(lines, "script %s: %s", path,
+              text != NULL ? digest_with_key(key, path, text, size, digest) : why);
 }
 
 static char *describe_program(const char *path, const char *sha256, const char *key)
@@ -173,7 +185,7 @@ static void add_gate_programs(struct strv *lines, const char *command, const cha
 
 /* Adds what is not in the CIB's resources, constraints and options. */
 static void add_environment(struct strv *lines, const struct real_answer *answer,
-                            const struct cau_options *options, const char *key)
+                            const struct cau_options *options, const char *key, const cJSON *plan)
 {
     for (uint32_t i = 0; i < answer->snapshot.node_count; i++) {
         const struct snapshot_node *node = &answer->snapshot.nodes[i];
@@ -192,16 +204,16 @@ static void add_environment(struct strv *lines, const struct real_answer *answer
     add_corosync(lines, wire_text(answer->nodelist));
     add_corosync(lines, wire_text(answer->quorum));
     add_corosync(lines, wire_text(answer->totem));
-    add_script(lines, options->pre_script, key);
-    add_script(lines, options->post_script, key);
+    add_script(lines, options->pre_script, key, plan);
+    add_script(lines, options->post_script, key, plan);
 }
 
 static cJSON *list_configuration(const struct real_answer *answer,
                                  const struct cau_options *options, const char *key,
-                                 bool with_gates)
+                                 bool with_gates, const cJSON *plan)
 {
     STRV lines = {0};
-    add_environment(&lines, answer, options, key);
+    add_environment(&lines, answer, options, key, plan);
     for (uint32_t i = 0; with_gates && i < options->gate_count; i++) {
         struct cau_hook gate = cau_hook_of(options->gates[i]);
         if (cau_hook_is_command(gate)) {
@@ -215,7 +227,7 @@ static cJSON *list_configuration(const struct real_answer *answer,
 cJSON *plan_list_configuration(const struct real_answer *answer, const struct cau_options *options,
                                const char *key)
 {
-    return list_configuration(answer, options, key, true);
+    return list_configuration(answer, options, key, true, NULL);
 }
 
 /* Plans of version 0.8.0 and earlier cover the programs of neither gates nor plug-ins. */
@@ -359,7 +371,7 @@ char *plan_diff_configuration(const cJSON *plan, const char *key, const struct r
                               const struct cau_options *options)
 {
     if (!plan_file_is_format_1(plan)) {
-        JSON_OWNED *current = list_configuration(answer, options, key, covers_programs(plan));
+        JSON_OWNED *current = list_configuration(answer, options, key, covers_programs(plan), plan);
         return plan_diff(json_get(plan, "Configuration"), current);
     }
     STRV planned = {0}, current = {0}, raw = {0};
@@ -368,7 +380,7 @@ char *plan_diff_configuration(const cJSON *plan, const char *key, const struct r
     }
     format1_normalize(&planned, &raw);
     strv_clear(&raw);
-    add_environment(&raw, answer, options, NULL);
+    add_environment(&raw, answer, options, NULL, NULL);
     format1_list_cib(&raw, wire_text(answer->look.cluster.cib));
     format1_normalize(&current, &raw);
     JSON_OWNED *before = sorted_array(&planned), *now = sorted_array(&current);

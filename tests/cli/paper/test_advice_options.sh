@@ -21,7 +21,7 @@ night 1 --profile "$tmp/profile.json" --cau-plugin-arguments 'LockWait=5;Exclude
 printed '^Next  *.caucus rollback root@n1 --partial --same-options. '
 expect_wording "$tmp/out" -o '^Next  *[a-z][^`]*`caucus continue'
 followed ROLL_BACK "$tmp/out" 0
-expect_match "$tmp/out.followed" 'options of run.*gate'
+expect_match "$tmp/out.followed" 'options: .*gate'
 offer 4 2
 ends 0 status root@n1
 followed AFTER_ROLLBACK "$tmp/out" 0
@@ -78,6 +78,7 @@ cibadmin --create --scope constraints --xml-text "$(location caucus-role n2 INFI
 role run-now
 role_follow
 await logged '^Saved in'
+await grep -q 'name="caucus-due" value="0"' "$paper/cib"
 role_kill
 expect_log_wording '^Next .*`caucus continue local`'
 export CAUCUS_RUNS="$tmp/desk"

@@ -2,6 +2,8 @@
 # `caucus continue` finishes the last run with its stored options, and never takes the lock from a live coordinator.
 . tests/cli/paper_continue.sh
 
+mask_wording 's/\b[0-9a-f]{8}\b/RUN/; s/[0-9]{4}-[0-9]{2}-[0-9]{2}/DATE/'
+
 lock() {
     crm_attribute --name caucus-lock --query --quiet
 }
@@ -17,8 +19,19 @@ cluster_with_repo 3
 ends 4 continue root@n1
 start_repo
 exits 0
-ends 0 continue root@n1
+echo 'tls 2' >>"$paper/repo"
+ends 0 continue root@n1 --force --soak 1s
 expect_wording "$tmp/out" 'nothing remains'
+echo 'app 2' >"$paper/repo"
+
+echo "a run that waits for its first window is known only to its machine"
+start_repo --window "daily $(date -u -d '+5 hours' +%H:%M)-$(date -u -d '+8 hours' +%H:%M) UTC" --turn-time 1m
+await grep -q caucus-waiting- "$paper/cib"
+ends 0 continue root@n1
+expect_wording "$tmp/out" 'on this machine'
+CAUCUS_RUNS=$tmp/other ends 4 continue root@n1
+ends 0 stop root@n1
+exits 3
 
 echo "a live coordinator keeps its lock, also for another account; a dead one's is taken, although a node has left"
 cluster_with_repo 3
@@ -42,9 +55,19 @@ ends 64 continue root@n1
 remove_node n3
 echo 'app 3' >"$paper/repo"
 ends 0 continue root@n1 --force
-expect_wording "$tmp/err" 'the options of run.*soak'
+expect_wording "$tmp/err" 'options: .*soak'
 have 'app=2,app=2'
 updated 'n1 n2'
+
+echo "a coordinator that only seems silent, because the clocks differ, is asked first"
+cluster_with_repo 2
+start_repo --step
+await logged paused
+move_coordinator 10
+CAUCUS_RUNS=$tmp/other ends 0 continue root@n1 --force --step=false
+expect_match "$tmp/out" 'the run continues'
+ends 0 stop root@n1
+wait "$coordinator" || :
 
 echo "a coordinator elsewhere is waited for; of two successors only one gets the lock"
 cluster_with_repo 3
@@ -107,10 +130,11 @@ ends 0 continue root@n1 --force --step=false
 expect_match "$tmp/asked" n2
 have 'app=3,app=3'
 
-echo "a plan is kept from another machine, and its options are fixed"
+echo "a plan is kept from another machine, and its options and the content of its script are fixed"
 echo 'app 2' >"$paper/repo"
 cluster_with_repo 3
-make_plan 0 --runs 10 --node-order n1,n2,n3
+printf '#!/bin/sh\n' | tee "$tmp/copy.sh" >"$tmp/pre.sh"
+make_plan 0 --runs 10 --node-order n1,n2,n3 --pre-update-script "$tmp/pre.sh"
 echo "until [ -e $tmp/go ]; do sleep 0.1; done" >"$paper/installer"
 coordinate --plan "$plan" --force
 await grep -qx n1 "$paper/updated"
@@ -120,9 +144,20 @@ exits 3
 rm -r "$plan" "$tmp/runs"
 echo 'tls 2' >>"$paper/repo"
 add_node
-ends 4 continue root@n1 --force --max-failed-nodes 3
-ends 0 continue root@n1 --force
+ends 4 continue root@n1 --force --pre-update-script "$tmp/copy.sh" --max-failed-nodes 3
+ends 4 continue root@n1 --force --pre-update-script "$tmp/gate"
+ends 0 continue root@n1 --force --pre-update-script "$tmp/copy.sh"
 expect_wording "$tmp/err" 'nodes have changed'
 have 'app=2,app=2,app=2,app=2'
+
+echo "a node is lost for good: the advice excludes it, beside the node that was excluded before"
+echo 'app 2' >"$paper/repo"
+cluster_with_repo 5
+dies n5
+start_repo --max-failed-nodes 0 --exclude n2,n3,n4
+exits 1
+ends 0 status root@n1
+want "the advice must work" follow RUN_WITHOUT "$tmp/out" 0
+have 'app=2,,,,'
 
 finish "$checks checks"

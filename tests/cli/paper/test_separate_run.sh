@@ -1,9 +1,12 @@
 #!/bin/sh
 # A run with another selection covers all its nodes, and the run that is waiting for a window continues afterwards.
 . tests/cli/paper_undo.sh
+. tests/cli/paper_role.sh
 
 printf '#!/bin/sh\n[ "$CAUCUS_NODE" = n1 ] || [ -e %s ] || exit 75\n' "$tmp/open" | install /dev/stdin "$tmp/later"
 window="daily $(date -u -d '-1 hour' +%H:%M)-$(date -u -d '+2 hours' +%H:%M) UTC"
+
+mask_wording 's/\b[0-9a-f]{8}\b/RUN/'
 
 # monthly CODE [OPTION]...: n2 has to wait for the next window, unless $tmp/open exists.
 monthly() {
@@ -52,6 +55,32 @@ touch "$tmp/open"
 monthly 0
 versions_are app '2 2'
 versions_are tls '2 1'
+
+echo "a list of approved updates is a selection, and the role leaves a person's run alone"
+begin_month
+sed -i s/app=/tls=/ "$tmp/approved.json"
+night 0 --approved "$tmp/approved.json"
+versions_are tls '2 2'
+versions_are app '2 1'
+offer 2 3
+role add --schedule "$(($(date +%Y) + 2))-01-01 03:00 UTC" --cau-plugin-name zypper --cau-plugin-arguments Query=tls
+role run-now
+night 0 --as-role desk --cau-plugin-arguments Query=tls
+versions_are tls '3 3'
+resting_is true
+
+echo "an urgent run that has failed comes first, unless the waiting one is asked for; a refusal keeps a stop"
+begin_month
+touch "$paper/n1/offline" "$tmp/open"
+night 1 --cau-plugin-arguments Query=tls --nodes n1
+ends 0 status root@n1
+followed CONTINUE_WAITING "$tmp/out" 0
+versions_are app '2 2'
+begin_month
+ends 0 stop root@n1
+ends 4 continue root@n1 --force --nodes n2
+ends 0 status root@n1 --format json
+is .Request '"Stop"'
 
 echo "the urgent run's coordinator dies: that run is continued first"
 begin_month
