@@ -39,7 +39,7 @@ lost() {
         --node-order node1,node2,node3,node4,node5 --reboot-timeout-minutes 90s >"$work/talk" 2>&1 &
     pid=$!
     started+=("$pid")
-    until_true 600 "node2 is not drained" grep -q 'node2.*Installing' "$work/talk"
+    until_true 600 "node2 is not drained" grep -qs 'node2 *installs' "$work/talk"
     kill -KILL "$pid"
     "$caucus" testbed fault node5 no_return
     "$caucus" testbed fault node5 crash

@@ -323,7 +323,8 @@ static void advise_on_next_run(struct cau_items *ret, const struct run_request *
         cau_standing_nodes_with(standing, CAU_CONDITION_SUSPENDED | CAU_CONDITION_RESTART_NEEDED);
     run_list_unfinished(&owing, last_result, past);
     bool is_unfinished =
-        cJSON_IsFalse(json_get(past, "Finished")) && json_count(json_get(past, "Former")) == 0;
+        cJSON_IsFalse(json_get(past, "Finished")) && json_count(json_get(past, "Former")) == 0 &&
+        cau_items_find(ret, CAU_ITEM_FAILING_SINCE_UPDATE) == NULL; /* those have their own steps */
     if (marks->count == 0 && (owing.count > 0 || standing->ban_count > 0 || is_unfinished)) {
         CAU_ADD(ret, CAU_ADVICE_RUN_AGAIN,
                 .condition = cau_items_have_steps(ret) ? "after that, " : NULL);

@@ -18,6 +18,7 @@
 
 #define NOT_STORED  "force confirm what_if credential only_failed_of cluster_name"
 #define SCRIPTS     "pre_update_script post_update_script"
+#define HOOKS       "gate notify"
 #define FOR_ONE_RUN "retry_suspects keep_suspects"
 #define SELECTING                                                                                  \
     "nodes cau_plugin_name cau_plugin_arguments security cve advisory package exclude_package"
@@ -64,7 +65,7 @@ static bool may_keep(const struct cau_options *options, const struct cau_option 
         CAU_OWNED char *shown = cau_redact(wire_text(value.text));
         may &= streq(shown, wire_text(value.text));
     }
-    for (size_t i = 0; is_among(option, "gate notify") && i < value.count; i++) {
+    for (size_t i = 0; is_among(option, HOOKS) && i < value.count; i++) {
         may &= may_keep_hook(value.names[i], is_local);
     }
     for (size_t i = 0; value.kind == CAU_VALUE_TABLES && i < value.count; i++) {
@@ -77,6 +78,23 @@ static bool may_keep(const struct cau_options *options, const struct cau_option 
     return may;
 }
 
+/* Removes the gates or receivers that may not be kept. Returns whether any remain. */
+static bool filter_hooks(struct cau_options *options, const struct cau_option *option,
+                         bool is_local)
+{
+    struct cau_value value = cau_option_get(options, option, (char[CAU_UNIT_MAX]){0});
+    STRV kept = {0};
+    for (size_t i = 0; is_among(option, HOOKS) && i < value.count; i++) {
+        if (may_keep_hook(value.names[i], is_local)) {
+            strv_add(&kept, value.names[i]);
+        }
+    }
+    CAU_OWNED char *why = NULL;
+    value.names = kept.list;
+    value.count = kept.count;
+    return kept.count > 0 && cau_option_set(options, option, &value, &why) == 0;
+}
+
 /* Sets "Profile" to those given options that may be kept, and adds the others to "Omitted". */
 static void set_profile(cJSON *record, struct cau_options *options, bool is_local)
 {
@@ -85,7 +103,7 @@ static void set_profile(cJSON *record, struct cau_options *options, bool is_loca
         const struct cau_option *option = &cau_option_table[i];
         options->given.has[i] &= is_stored(option);
         if (options->given.has[i] && !may_keep(options, option, is_local)) {
-            options->given.has[i] = false;
+            options->given.has[i] = filter_hooks(options, option, is_local);
             strv_add_once(&omitted, option->name);
         }
     }
@@ -136,13 +154,14 @@ cJSON *stored_options_describe(const struct run_request *request)
 void stored_options_share(cJSON *record)
 {
     OPTIONS options;
-    if (parse_profile(&options, record)) {
-        set_profile(record, &options, false);
-    } else {
+    bool is_valid = parse_profile(&options, record);
+    /* A node may send a member twice. */
+    while (json_get(record, "Profile") != NULL || json_get(record, "ProfilePath") != NULL) {
         cJSON_DeleteItemFromObjectCaseSensitive(record, "Profile");
-    }
-    while (json_get(record, "ProfilePath") != NULL) {
         cJSON_DeleteItemFromObjectCaseSensitive(record, "ProfilePath");
+    }
+    if (is_valid) {
+        set_profile(record, &options, false);
     }
 }
 
@@ -214,8 +233,7 @@ struct merge {
     const struct snapshot *snapshot;
     struct cau_options typed, stored, file, result;
     struct cau_text missing, overridden; /* flags */
-    bool is_strict; /* `run --take-over` only warns of missing options, and ignores overridden ones
-                     */
+    bool is_strict;                      /* refuses those; `run --take-over` goes on */
 };
 
 static void merge_clear(struct merge *merge)
@@ -252,6 +270,23 @@ static void copy_option(struct merge *merge, const struct cau_options *from,
     }
 }
 
+/* A further exclusion must not end an earlier one, nor a gate that is given again the other gates.
+ */
+static void add_stored_items(struct merge *merge, const struct cau_option *option)
+{
+    const struct cau_value stored = cau_option_get(&merge->stored, option, (char[CAU_UNIT_MAX]){0});
+    for (size_t i = 0; i < stored.count; i++) {
+        const struct cau_value typed =
+            cau_option_get(&merge->typed, option, (char[CAU_UNIT_MAX]){0});
+        CAU_OWNED char *why = NULL;
+        if (!cau_value_has_name(&typed, stored.names[i]) &&
+            (is_among(option, HOOKS) ||
+             snapshot_find_node(merge->snapshot, stored.names[i]) != NULL)) {
+            cau_option_set_text(&merge->typed, option, stored.names[i], &why);
+        }
+    }
+}
+
 static void merge_option(struct merge *merge, const cJSON *record, const struct cau_option *option,
                          enum stored_use use)
 {
@@ -271,12 +306,8 @@ static void merge_option(struct merge *merge, const cJSON *record, const struct 
         append_flag(&merge->overridden, option);
     }
     if (is_typed && is_free) {
-        for (uint32_t i = 0;
-             is_among(option, "exclude") && !is_dropped && i < merge->stored.exclude_count; i++) {
-            CAU_OWNED char *why = NULL; /* a further exclusion must not end an earlier one */
-            if (snapshot_find_node(merge->snapshot, merge->stored.exclude[i]) != NULL) {
-                cau_option_set_text(&merge->typed, option, merge->stored.exclude[i], &why);
-            }
+        if (!is_dropped && is_among(option, is_omitted ? HOOKS : "exclude")) {
+            add_stored_items(merge, option);
         }
         copy_option(merge, &merge->typed, option);
     } else if (is_omitted && cau_option_is_given(&merge->file, option)) {
@@ -357,8 +388,10 @@ int stored_options_apply(struct run_request *request, const struct snapshot *sna
     }
     STRV omitted = cau_context_lines(stored, "Omitted");
     if (strv_contains(&omitted, "notify") &&
-        !cau_option_is_given(&merge.result, cau_option_find("notify"))) {
-        run_say(request, "note: no notices are sent, unless you give --notify again");
+        merge.typed.receiver_count + merge.file.receiver_count == 0) {
+        run_say(
+            request,
+            "note: the commands and files of notices are not used, unless you give --notify again");
     }
     CAU_OWNED char *address = xstrdup(request->cluster);
     free(plan_make_paths_absolute(&address, &merge.result)); /* as a plan has them */

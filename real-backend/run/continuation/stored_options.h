@@ -3,11 +3,11 @@
  *     {"RunId", "Coordinator", "Profile": {"soak": "10m"}, "Omitted": ["gate"], "Skip": "RULE,...",
  *      "NoWait", "ByRole", "AutoRollback", "Plan": DIGEST, "Approved": DIGEST}
  *
- * "Omitted" names the options that "Profile" lacks. No copy has a value that may hold a secret. A
- * node must not choose what a coordinator executes, so only the directory's copy has programs, and
- * the "ProfilePath" of a file that has the omitted options. A rollback's record also has its
- * operand in "Undo", and "HasSelection" if the arguments of its plug-in were typed. Versions up to
- * 0.8.0 stored the flags "Run" and "RunPlan" instead of a profile. */
+ * "Omitted" names the options that "Profile" lacks, wholly or in part. No copy has a value that may
+ * hold a secret. A node must not choose what a coordinator executes, so only the directory's copy
+ * has programs, and the "ProfilePath" of a file that has the omitted options. A rollback's record
+ * also has its operand in "Undo", and "HasSelection" if the arguments of its plug-in were typed.
+ * Versions up to 0.8.0 stored the flags "Run" and "RunPlan" instead of a profile. */
 #ifndef RUN_STORED_OPTIONS_H
 #define RUN_STORED_OPTIONS_H
 

@@ -110,7 +110,7 @@ echo "programs come from this machine or the command line, never from a node; ap
 cluster_with_repo 2
 printf '#!/bin/sh\necho "$CAUCUS_NODE" >>%s\n' "$tmp/asked" | install /dev/stdin "$tmp/gate"
 echo '{"caucus_approved": 1, "updates": [{"Plugin": "repo", "UpdateId": "app=3"}]}' >"$tmp/approved.json"
-start_repo --gate "command=$tmp/gate" --approved "$tmp/approved.json" --step
+start_repo --gate idle --gate "command=$tmp/gate" --approved "$tmp/approved.json" --step
 await logged paused
 ends 0 stop root@n1
 exits 3
@@ -118,13 +118,15 @@ want "no node may have the program's name" [ -z "$(grep -rl "$tmp/gate" "$paper"
 echo 'tls 2' >>"$paper/repo"
 rm "$tmp/asked" "$tmp/approved.json"
 for file in "$paper"/n?/var/lib/caucus/runs/*/advice-options.json; do
-    jq --arg gate "command=touch $tmp/planted" '.Options.Profile.gate = [$gate] | .Options.Omitted = []' "$file" >"$tmp/edited"
+    jq --arg gate "command=touch $tmp/planted" '.Options.Profile.gate += [$gate] | .Options.Omitted = []' "$file" >"$tmp/edited"
     cp "$tmp/edited" "$file"
 done
 CAUCUS_RUNS=$tmp/other ends 0 status root@n1
 expect_wording "$tmp/out" '^Next .*--gate'
 CAUCUS_RUNS=$tmp/other ends 4 continue root@n1 --force
 expect_wording "$tmp/err" 'refused.*--gate'
+CAUCUS_RUNS=$tmp/other ends 0 continue root@n1 --what-if --no-forecast --gate "command=$tmp/gate"
+expect_match "$tmp/err" 'options: .*"idle"'
 want "a node's command must not be run" [ ! -e "$tmp/planted" ]
 ends 0 continue root@n1 --force --step=false
 expect_match "$tmp/asked" n2

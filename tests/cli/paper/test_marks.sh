@@ -40,7 +40,7 @@ fails_to_start web n2
 night 1 --canary 1 --canary-soak 1ms --out "$tmp/first"
 has_version 2 n2
 has_logged '^n1  *Canceled .*(not started)'
-has_logged '^Next  *.caucus run root@n2 .*--canary-soak 1ms`'
+has_logged '^Next  *.caucus continue root@n2`'
 has_logged "^Next  *$(advice_pattern AFTER_REPAIR)"
 first=$(jq -r .ClusterResult.RunId "$tmp/first/report.json")
 marks_are "map([.Node, .Service, .RunId, .Suspects]) == [[\"n2\", \"web\", \"$first\", [\"app=2\"]]]"

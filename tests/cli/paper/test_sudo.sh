@@ -181,7 +181,7 @@ for node in n1 n3; do kill -KILL "$(tail -n 1 "$paper/$node/sessions")"; done
 code=0
 wait "$coordinator" || code=$?
 want "the exit code must be 65, is $code: $(cat "$tmp/log")" [ $code = 65 ]
-expect_wording "$tmp/log" -e --resume
+expect_wording "$tmp/log" -e 'caucus continue'
 failed 1
 touch "$tmp/go"
 ends 65 run --resume "$tmp/run" --force # with the stored command
@@ -189,7 +189,7 @@ failed 1
 printf '%s\n' "caucus:$password" | chpasswd -c SHA512
 # shellcheck disable=SC2086
 ends 75 run n1 $run_options --sudo-password-from "$right"
-expect_match "$tmp/err" 'sudo-password-from [^`]* --take-over'
+expect_match "$tmp/err" 'continue n1 --sudo-password-from'
 ends 0 run --resume "$tmp/run" --force
 want "each node must be updated once: $(cat "$paper/updated")" [ "$(xargs <"$paper/updated")" = 'n1 n2 n3' ]
 
