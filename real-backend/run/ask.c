@@ -22,7 +22,13 @@ int run_send_request(const struct run_request *request, const struct real_cluste
     RUN_REPLY reply = {0};
     struct wire_request ask = {
         .verb = WIRE_ASK, .name = cau_word(&cau_words_request, kind), .text = who};
-    int code = run_send(request, cluster, answer->contact, ask, &reply);
+    RUN_ANSWER later = {0};
+    if (run_send(NULL, cluster, answer->contact, ask, &reply) == 0 && reply.code == CAU_RC_OK) {
+        return 0;
+    }
+    run_reply_clear(&reply); /* the run may just be restarting that node, so another one is asked */
+    int code = run_refresh(request, cluster, &later);
+    code = code != 0 ? code : run_send(request, cluster, later.contact, ask, &reply);
     if (code != 0 || reply.code == CAU_RC_OK) {
         return code;
     }

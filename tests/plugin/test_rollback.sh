@@ -19,7 +19,7 @@ in_box() {
 
 # shellcheck disable=SC2317 # called by the advice that is followed below
 caucus() {
-    in_box "$@"
+    in_box "$@" --gate "$gate" # a command with arguments is not stored
 }
 
 # expect CODE PATTERN COMMAND [ARGUMENT]...

@@ -9,6 +9,7 @@ set -euo pipefail
 killed() {
     export CAUCUS_RUNS=$work/a/runs
     bed_up "$real/three.json"
+    mark
     run_start a
     until_true 600 "nothing is installed" recorded a '"Status":"Installing"'
     kill -KILL "$pid"

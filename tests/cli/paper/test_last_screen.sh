@@ -96,7 +96,7 @@ fails_to_start web n1
 on_terminal "run root@n1 --force --no-forecast --cau-plugin-name repo --node-order n1,n2 --out $tmp/real"
 expect_wording "$seen" '^- .*app=2$'
 expect_wording "$seen" '^- n2: '
-expect_match "$seen" '`caucus run root@n1 '
+expect_match "$seen" '`caucus continue root@n1`'
 want "the cause is given once: $(cat "$seen")" [ "$(grep -c ServiceFailed "$seen")" = 1 ]
 want "a real run has too many rows: $(cat "$seen")" [ "$(fold "$seen" | wc -l)" -le 23 ]
 want "the page gets the marks" [ "$(jq -r '.Marks[0].Reason' "$tmp/real/context.json")" = ServiceFailed ]
