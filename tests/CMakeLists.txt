@@ -198,7 +198,7 @@ include(long.cmake)
 # the longest first so that none keeps a lone processor busy at the end.
 foreach(entry IN ITEMS
         cli.advice=50 cli.archetypes_short=10 cli.audit=40 cli.auto_rollback=40 cli.bans=120 cli.boot_files=50
-        cli.boot_between_windows=20 cli.try_after_fix=60
+        cli.boot_between_windows=20 cli.continue=120 cli.interruptions_short=30 cli.separate_run=80 cli.try_after_fix=60
         cli.capabilities_wait=10 cli.capture_cluster=20 cli.capture_questions=20 cli.check_drains=10
         cli.check_preflight=10 cli.dependencies_short=10 cli.dependent_services=20 cli.downtime_real=20
         cli.from_windows=20 cli.guard_faults=20 cli.guard_pair=10 cli.guard_refusals=20 cli.guard_rest=10

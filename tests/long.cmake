@@ -105,7 +105,7 @@ caucus_test_long(cli.etcd 20 NEEDS etcd RUN cli/etcd.sh
 caucus_test_long(cli.plan_incidents 300 GATE RUN cli/plan_incidents.sh 0..14
     COVERS real-backend/capture/incidents sim/world/services/given_marks
            ${incidents} ${marks} sim/cmd/plan/ tests/cli/paper_apt.sh)
-caucus_test_long(cli.interruptions 360 RUN cli/interruptions.sh 30
+caucus_test_long(cli.interruptions 230 RUN cli/interruptions.sh 20
     COVERS ${takeover} ${run}/saved_plan/ ${run}/account/ core/driver/report/advice.def tests/cli/paper_continue.sh)
 caucus_test_long(cli.rabbitmq 300 NEEDS rabbitmq RUN cli/rabbitmq.sh
     COVERS ${replication} ${node}/replication/rabbitmq tests/cli/replication.sh)
@@ -238,7 +238,6 @@ caucus_test_long(real.departures 350 RUN real/departures.sh
     COVERS ${coordinator}/watch/departure core/node/down core/node/watch)
 caucus_test_long(real.kill 350 GATE RUN real/kill.sh
     COVERS ${lock} ${takeover} core/driver/journal core/driver/replay ${node}/jobs)
-caucus_test_long(real.continue 150 RUN real/continue.sh stopped COVERS ${takeover} ${run}/saved_plan/)
 caucus_test_long(real.left 120 GATE RUN real/left.sh COVERS ${takeover} ${coordinator}/marks/migrate core/stored_flags.def)
 caucus_test_long(real.life_cycle_dnf 800 GATE RUN real/life_cycle.sh trixie dnf
     COVERS ${incidents} ${marks} ${dnf} ${run}/saved_plan/ ${coordinator}/pins ${node}/cluster/trial_move ${shop}

@@ -99,9 +99,8 @@ expect 0 "$(advice_pattern AFTER_ROLLBACK_OF_SEVERAL)" rollback
 package main app 7
 index main Test stable
 follow AFTER_ROLLBACK_OF_SEVERAL "$said" 1
-holds "the fix replaces only some" grep -e '--keep-suspects app' "$said.followed"
-follow KEEP_SUSPECTS "$said.followed" 0
-holds "the innocent suspect is released" has lib 2 installed
+follow TRY_AGAIN "$said.followed" 0
+holds "the innocent suspect is tried after the fix" has lib 2 installed
 
 publish 8
 gate='command=grep -qvx 8 /usr/share/app/version'

@@ -262,7 +262,8 @@ static char *approve_file(struct run *run)
 static void log_limit(const struct run_request *request, const char *digest)
 {
     if (request->plan.json == NULL) { /* a plan has its own note */
-        run_say(request, "note: the run remains limited to its approved updates (SHA-256 %.12s)", digest);
+        run_say(request, "note: the run remains limited to its approved updates (SHA-256 %.12s)",
+                digest);
     }
 }
 

@@ -503,9 +503,6 @@ static int check_flags(const struct run_request *request)
     if (request->versions && !request->json) {
         return wrong(request, "--versions", "works only with --format json");
     }
-    if (request->waiting_first && !streq(request->command->name, "continue")) {
-        return wrong(request, "--waiting", "works only with `caucus continue`");
-    }
     if (request->if_any && !request->resume) {
         return wrong(request, "--if-any", "works only with --resume");
     }
@@ -604,6 +601,9 @@ static int start(void *into)
                 verb ? "expected a subcommand and CLUSTER" : "CLUSTER is missing",
                 request->command->name);
         return CAU_EXIT_USAGE;
+    }
+    if (request->waiting_first && !streq(request->command->name, "continue")) {
+        return wrong(request, "--waiting", "works only with `caucus continue`");
     }
     code = take_options(request);
     code = code != 0 ? code : check_flags(request);
