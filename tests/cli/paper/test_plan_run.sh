@@ -44,10 +44,11 @@ move_web n2
 refused_worded 4 'refused: '
 # A copy of the programs whose simulator only records its arguments.
 mkdir "$tmp/spy" && cp "$CAUCUS" "$CAUCUS-run" "$CAUCUS-node" "$tmp/spy"
-printf '#!/bin/sh\necho "$*" >"%s"\n' "$tmp/spy/asked" >"$tmp/spy/caucus-sim"
+printf '#!/bin/sh\necho "$*" >>"%s"\n' "$tmp/spy/asked" >"$tmp/spy/caucus-sim"
 chmod +x "$tmp/spy/caucus-sim"
 "$tmp/spy/caucus" run --plan "$plan" --what-if >/dev/null 2>&1 || :
-want "a probability needs no full search" grep -qv -e --full-search "$tmp/spy/asked"
+expect_match "$tmp/spy/asked" -e --require
+expect_no_match "$tmp/spy/asked" -e --full-search # a probability does not need it
 move_web n1
 
 echo "the cluster has changed"
