@@ -54,15 +54,17 @@ simulates "scripts: {gate: {settle: \"30d\"}}, $(succeeded_by 10h 12h refuse)" '
 simulates "$after" 'GateTimeout 1 PartiallyFailed Canceled Canceled' --canary 1
 simulates "$after" 'GateTimeout 1 PartiallyFailed Canceled Canceled' --stop-after 12h
 simulates "$after, requests: [{at: \"9h\", kind: \"stop\"}]" 'StopRequested 1 PartiallyFailed Canceled Canceled'
-simulates "$after, faults: [{kind: \"crash\", nodes: [\"node1\"], at: \"9h\", repair: \"1h\"}]" 'Succeeded 4 1 2 3'
+simulates "$after, faults: [{kind: \"crash\", nodes: [\"node1\"], at: \"9h\", repair: \"1h\"}]" 'PartiallyFailed 4 PartiallyFailed 2 3'
+want "the crash between the windows is reported" grep -q NodeCrashed "$tmp/run/report.json"
 
-# A real run sends a notice, and the next command continues it.
+# A real run sends a notice, and the next command with the same update continues it.
 . tests/cli/alone.sh
 # Two windows: today with a day to spare at each end, and one in two years.
 set -- --window "$(date -u -d yesterday +%F)..$(date -u -d tomorrow +%F) UTC" --window "$(($(date +%Y) + 2))-06-01" --turn-time 1m \
     --not-now-limit 1ms --no-wait --notify "command=cat >>$tmp/notices"
 for _ in first second; do
     update 5 /bin/true "$@" --gate 'command=exit 75'
+    updates=0
     mask_wording 's/^[0-9:]{8} +//; s/([A-Z][a-z]{2} )?[0-9]{4}-06-01/DATE/'
     expect_wording "$tmp/err" 'gate.* 0 .* 1 .*-06-01 .* 1 .* 3'
 done
