@@ -88,6 +88,7 @@ for seed in $CAUCUS_SEEDS; do
     pick none add_node remove_node dies && change=$picked
     count=$([ "$change" = dies ] && echo 5 || echo 3) # quorum must spare a node beside the lost one
     pick $(seq "$count") && order=$( (seq -f 'n%g' "$picked" "$count" && seq -f 'n%g' $((picked - 1))))
+    # shellcheck disable=SC2046 # one argument for each node
     pick $(echo "$order" | sed '1d;$d') && victim=$picked
     pick $(seq $((count * 5))) && moment=$picked
     pick 0 0.02 0.05 0.1 0.2 && delay=$picked
