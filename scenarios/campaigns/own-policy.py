@@ -8,7 +8,7 @@ for line in sys.stdin:
     reply: dict[str, object] = {}
     if "start" in message:  # a new run: the first message lists everything
         nodes, services, retries = message["nodes"], message["services"], 0
-        reply = {"protocol": 1, "deterministic": True}
+        reply = {"protocol": 1}
     nodes.update(message["nodes"])  # later messages list what has changed
     services.update(message["services"])
 

@@ -466,6 +466,11 @@ const char *program_error(const struct program_run *program)
     return program != NULL ? program->error : NULL;
 }
 
+bool program_is_decider(const struct cau_decider_ops *decider)
+{
+    return as_program(decider) != NULL;
+}
+
 bool program_is_deterministic(const struct program_run *program)
 {
     return program == NULL || program->deterministic;

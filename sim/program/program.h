@@ -35,6 +35,9 @@ void program_run_free(struct program_run **program);
 const char *program_error(const struct program_run *program);
 #define PROGRAM_ERROR_MAX 1400
 
+/* Is this decider an outside program? */
+bool program_is_decider(const struct cau_decider_ops *decider);
+
 /* Returns false if another run with the same events might get other replies. */
 bool program_is_deterministic(const struct program_run *program);
 

@@ -29,6 +29,7 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
     (void)reterr_why;
     ret->scenario = (struct scenario *)options->scenario;
     ret->lent = true;
+    ret->at_higher_rates = options->at_higher_rates;
     ret->decider = options->decider;
     ret->first = options->first_run;
     ret->strata = &((struct work *)ctx)->estimate->strata;

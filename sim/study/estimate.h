@@ -36,6 +36,7 @@ enum sim_verdict sim_verdict_of(const struct sim_count *count, double limit);
 
 struct sim_estimate_options {
     const struct scenario *scenario;
+    const struct scenario *at_higher_rates; /* as in struct sim_cell */
     enum engine_id engine;
     const struct cau_decider_ops *decider; /* NULL: the core */
     const struct sim_requirement *requirements;

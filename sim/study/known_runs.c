@@ -92,7 +92,8 @@ const void *sim_known_runs_find(const struct sim_known_runs *known, uint64_t num
 struct sim_draw_log *sim_known_runs_log(struct sim_known_runs *known)
 {
     known->log.count = 0;
-    known->log.unique = false;
+    known->log.unique = known->log.any_happened = false;
+    known->log.first_due = SIM_NEVER;
     return &known->log;
 }
 

@@ -5,11 +5,17 @@
 #include "sim/run/stage.h"
 #include "sim/run/turns.h"
 #include "sim/study/known_runs.h"
+#include "sim/study/shared_runs.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* Of the runs that a program's promise would spare, the first ones and each so many are simulated.
+ */
+#define TESTED_FIRST 64u
+#define TESTED_EVERY 8u
 
 struct open_cell {
     struct sim_cell cell;
@@ -17,6 +23,7 @@ struct open_cell {
     char *why;                    /* it cannot be opened */
     struct sim_engine *prepared;  /* for it, or NULL */
     struct sim_known_runs *known; /* of it. A row is followed by the downtime of each service. */
+    struct sim_run_key key, higher_rates_key; /* only of a shared cell */
 };
 
 struct state {
@@ -98,19 +105,26 @@ static bool prepare(void *ctx, uint32_t cell, void *row)
     return open->prepared != NULL || refuse(state->sample, row, why);
 }
 
-struct course {
+struct observer {
     cau_msec start;
-    struct sim_run_figures *figures;
+    struct sim_run_figures *course; /* or NULL */
+    uint32_t setbacks;              /* retries, and failed nodes */
 };
 
-static void add_to_course(void *ctx, uint32_t coordinator, const struct cau_record *record)
+static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
-    const struct course *course = ctx;
-    struct sim_run_figures *figures = course->figures;
+    struct observer *observer = ctx;
+    struct sim_run_figures *course = observer->course;
     (void)coordinator;
-    if (record->type == CAU_REC_NODE_RESULT && !record->revised &&
-        record->why != CAU_WHY_EXCLUDED && figures->done_count < SIM_COURSE_MAX) {
-        figures->done[figures->done_count++] = (uint32_t)(record->at - course->start);
+    if (record->type != CAU_REC_NODE_RESULT) {
+        observer->setbacks += record->retry;
+        return;
+    }
+    observer->setbacks +=
+        record->status == CAU_STATUS_FAILED || record->status == CAU_STATUS_PARTIALLY_FAILED;
+    if (course != NULL && !record->revised && record->why != CAU_WHY_EXCLUDED &&
+        course->done_count < SIM_COURSE_MAX) {
+        course->done[course->done_count++] = (uint32_t)(record->at - observer->start);
     }
 }
 
@@ -136,15 +150,16 @@ static bool simulate(const struct state *state, uint64_t number, void *row)
 {
     const struct sim_sample *sample = state->sample;
     const struct open_cell *open = state->current;
-    struct course course = {open->cell.scenario->start_ms, row};
-    const struct sim_watch watch = {.ctx = &course, .record = add_to_course};
+    struct observer observer = {.start = open->cell.scenario->start_ms,
+                                .course = sample->courses ? row : NULL};
+    const struct sim_watch watch = {.ctx = &observer, .record = on_record};
     struct sim_run_options options = {.scenario = open->cell.scenario,
                                       .seed = sample->seed,
                                       .run = number,
                                       .engine = sample->engine,
                                       .prepared = open->prepared,
                                       .decider = open->cell.decider,
-                                      .watch = sample->courses ? &watch : NULL,
+                                      .watch = &watch,
                                       .draws = sim_known_runs_log(open->known),
                                       .quiet = true};
     int64_t *downtimes = (int64_t *)row + row_size(sample) / sizeof *downtimes;
@@ -164,14 +179,49 @@ static bool simulate(const struct state *state, uint64_t number, void *row)
                  sim_checker_first_defect(run.checker));
     }
     run.result.down_too_long = find_long_outages(sample, &run.meter);
+    run.result.setbacks = observer.setbacks;
+    run.result.is_undisturbed = !options.draws->any_happened && !run.outcome.did_not_end &&
+                                options.draws->first_due > run.meter.run_end;
     memcpy(row, &run.result, sizeof run.result);
     for (size_t i = 0; i < downtimes_size(sample, &open->cell) / sizeof *downtimes; i++) {
         downtimes[i] = run.meter.services[i].total / 1000000;
     }
-    if (program_is_deterministic(program)) {
+    if (program_is_deterministic(program) && sim_known_runs_find(open->known, number) == NULL) {
         sim_known_runs_add(open->known, &run, row);
     }
     return true;
+}
+
+static uint64_t number_of(const struct sim_cell *cell, uint64_t run)
+{
+    return cell->first + (cell->strata != NULL ? sim_strata_run(cell->strata, (uint32_t)run) : run);
+}
+
+/* Returns the row of an earlier run that goes as this one would, or NULL. */
+static const void *find_same_run(const struct open_cell *open, uint64_t number)
+{
+    const struct result *same = sim_shared_runs_find(&open->key, number);
+    const struct result *other = sim_shared_runs_find(&open->higher_rates_key, number);
+    return same != NULL                             ? same
+           : other != NULL && other->is_undisturbed ? other
+                                                    : sim_known_runs_find(open->known, number);
+}
+
+/* Simulates a run that a program has promised to repeat. Returns false as `make` does. */
+static bool test_promise(const struct state *state, uint64_t number, const struct result *promised,
+                         void *row)
+{
+    if (!simulate(state, number, row)) {
+        return false;
+    }
+    if (memcmp(((const struct result *)row)->of, promised->of, sizeof promised->of) == 0) {
+        return true;
+    }
+    CAU_OWNED char *why = xasprintf(
+        "cell %" PRIu32 ": the program replies \"deterministic\": true, but decided differently in "
+        "two runs with the same events; remove that key from its first reply",
+        state->current->number);
+    return refuse(state->sample, row, why);
 }
 
 static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
@@ -183,14 +233,16 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
     if (open->known == NULL) {
         return refuse(sample, row, open->why);
     }
-    const struct sim_strata *strata = open->cell.strata;
-    uint64_t number =
-        open->cell.first + (strata != NULL ? sim_strata_run(strata, (uint32_t)run) : run);
+    uint64_t number = number_of(&open->cell, run);
     size_t size = downtimes_size(sample, &open->cell);
-    const char *known = sim_known_runs_find(open->known, number);
-    CAU_OWNED char *simulated = known == NULL ? xcalloc(1, row_size(sample) + size) : NULL;
-    bool made = known != NULL || simulate(state, number, simulated);
-    const char *figures = known != NULL ? known : simulated;
+    const void *known = find_same_run(open, number);
+    bool is_tested = known != NULL && program_is_decider(open->cell.decider) &&
+                     (run < TESTED_FIRST || run % TESTED_EVERY == 0);
+    CAU_OWNED char *simulated =
+        known == NULL || is_tested ? xcalloc(1, row_size(sample) + size) : NULL;
+    bool made = is_tested ? test_promise(state, number, known, simulated)
+                          : known != NULL || simulate(state, number, simulated);
+    const char *figures = simulated != NULL ? simulated : known;
     memcpy(row, figures, row_size(sample));
     if (made && run < sample->detailed) {
         memcpy(sample->service_down + run * open->cell.scenario->service_count,
@@ -201,7 +253,12 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
 
 static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char **reterr_why)
 {
-    const struct sim_sample *sample = ((struct state *)ctx)->sample;
+    const struct state *state = ctx;
+    const struct sim_sample *sample = state->sample;
+    if (row != NULL && cell < sample->shared_cells) {
+        const struct open_cell *open = &state->shared[cell];
+        sim_shared_runs_add(&open->key, number_of(&open->cell, run), row);
+    }
     return sample->took(sample->ctx, cell, run, row, reterr_why);
 }
 
@@ -224,7 +281,14 @@ int sim_sample_run(const struct sim_sample *sample, char **reterr_why)
         sim_simgrid_preload();
     }
     for (uint32_t i = 0; i < sample->shared_cells; i++) {
+        const struct sim_cell *cell = &shared[i].cell;
         open_cell(sample, i, &shared[i]);
+        if (shared[i].known != NULL) {
+            shared[i].key = sim_run_key_of(sample, cell, NULL);
+        }
+        if (cell->at_higher_rates != NULL) {
+            shared[i].higher_rates_key = sim_run_key_of(sample, cell, cell->at_higher_rates);
+        }
     }
     int rc = sim_pool_run(&pool, reterr_why);
     for (uint32_t i = 0; i < sample->shared_cells; i++) {

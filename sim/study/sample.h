@@ -2,7 +2,7 @@
  *
  * Runs belong to cells: what one has in common with the others of its cell is made once in each
  * process. What a run gives depends on its cell and number alone, so a run that is known to go as
- * an earlier one is not simulated (known_runs.h). */
+ * an earlier one is not simulated (known_runs.h, shared_runs.h). */
 #ifndef SIM_SAMPLE_H
 #define SIM_SAMPLE_H
 
@@ -36,6 +36,8 @@ struct sim_cell {
     const struct cau_decider_ops *decider; /* NULL: the core */
     uint64_t first;                        /* its run 0 meets what run `first` of the seed does */
     const struct sim_strata *strata;       /* numbers the runs after the plain ones; or NULL */
+    /* The same scenario and bad updates, with higher rates of all other failures; or NULL. */
+    const struct scenario *at_higher_rates;
 };
 
 struct sim_sample {

@@ -67,6 +67,15 @@ void sim_strata_init(struct sim_strata *ret, const struct scenario *scenario, ui
     }
 }
 
+void sim_strata_reweight(struct sim_strata *strata, double factor)
+{
+    double *weights = strata->stats.weights;
+    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
+        weights[BAD_KINDS] += weights[kind] * (1 - factor);
+        weights[kind] *= factor;
+    }
+}
+
 uint8_t sim_strata_of(const struct sim_strata *strata, uint32_t index)
 {
     return draw_stratum(strata, sim_strata_run(strata, index));

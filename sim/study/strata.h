@@ -26,6 +26,9 @@ void sim_strata_init(struct sim_strata *ret, const struct scenario *scenario, ui
                      uint64_t first, uint32_t plain);
 void sim_strata_clear(struct sim_strata *strata);
 
+/* Weights the same runs as if bad updates were rarer by this factor, which is below 1. */
+void sim_strata_reweight(struct sim_strata *strata, double factor);
+
 /* The number of the study's run with this index, from 0 to total - 1. */
 static inline uint32_t sim_strata_run(const struct sim_strata *strata, uint32_t index)
 {

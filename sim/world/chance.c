@@ -150,6 +150,9 @@ bool sim_chance_happens(const struct sim_chance *chance, double probability, uin
     }
     bool happened = uniform(chance, node, purpose, sub, index) < probability;
 
+    if (chance->log != NULL) {
+        chance->log->any_happened |= happened;
+    }
     log_draw(chance->log, (struct sim_draw){.probability = probability,
                                             .index = index,
                                             .node = node,
@@ -171,6 +174,9 @@ sim_nsec sim_chance_next_fault(const struct sim_chance *chance, const struct sce
     sim_nsec due =
         due_after(now, sim_chance_draw(&unlogged, dist, node, SIM_FOR_FAULT, fault, index));
 
+    if (chance->log != NULL && due < chance->log->first_due) {
+        chance->log->first_due = due;
+    }
     if (dist->law != LAW_FIXED && dist->law != LAW_SEQUENCE) {
         log_draw(chance->log, (struct sim_draw){.delay = dist,
                                                 .since = now,

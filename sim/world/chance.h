@@ -60,7 +60,9 @@ struct sim_draw {
 /* The draws of one run, by which a study recognizes other runs that would go the same way. */
 struct sim_draw_log {
     uint32_t count;
-    bool unique; /* it drew a duration, or too much to list, so the list is incomplete */
+    bool unique;        /* it drew a duration, or too much to list, so the list is incomplete */
+    bool any_happened;  /* these two cover all draws, listed or not */
+    sim_nsec first_due; /* of the faults that repeat */
     struct sim_draw list[SIM_DRAWS_MAX];
 };
 

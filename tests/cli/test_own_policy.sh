@@ -140,6 +140,28 @@ cat >unsafe.json <<'END'
 {"campaign": 1, "scenario": "three.json", "runs": 100, "policies": [{"name": "caucus"},
  {"name": "pairs", "decider": "program", "settings": {"command": "my policy, v2.py", "parameter": 2, "reply_timeout": "1h"}}]}
 END
+
+# A promise of determinism is tested.
+cat >promising.py <<'END'
+#!/usr/bin/env python3
+import json, os, sys
+for line in sys.stdin:
+    message, reply = json.loads(line), {}
+    if "start" in message:
+        nodes, reply = message["nodes"], {"protocol": 1, "deterministic": True}
+        width = 1 + (int(message["start"]["seed"][-1]) % 2 if "RANDOM_WIDTH" in os.environ else 0)
+    nodes.update(message["nodes"])
+    if all(node["state"] != "updating" for node in nodes.values()):
+        reply["begin"] = [name for name, node in nodes.items() if node["state"] == "pending"][:width]
+    print(json.dumps(reply), flush=True)
+END
+chmod +x promising.py
+jq '.policies = [{name: "mine", decider: "program", settings: {command: "promising.py"}}]' unsafe.json >promising.json
+ends 0 campaign promising.json --allow-programs --shard 1/1 --out kept
+export RANDOM_WIDTH=1
+expect_refusal 65 deterministic campaign promising.json --allow-programs --shard 1/1 --out broken
+unset RANDOM_WIDTH
+
 starts >/dev/null
 ends 0 campaign unsafe.json --allow-programs --jobs 1 --shard 1/1 --out unsafe
 want "one process serves all runs" [ "$(starts)" = 1 ]

@@ -6,6 +6,7 @@
 #include "sim/cmd/forecast/answer.h"
 #include "sim/cmd/vary/strength.h"
 #include "sim/cmd/vary/table.h"
+#include "sim/study/shared_runs.h"
 
 #include <inttypes.h>
 
@@ -80,6 +81,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
     struct vary_table table = {
         .question = &request->question, .vary = &request->vary, .required = required};
     CAU_TEXT(note);
+    sim_shared_runs_enable();
     int code = vary_table_init(&table, &options->engine, &note);
     options->runs = request->runs > 0 ? request->runs
                                       : sim_runs_needed(required->sampled, required->sampled_count,

@@ -7,6 +7,19 @@
 
 #define FEWEST_RUNS 125u
 
+/* At lower rates, most runs of the table can be used again. For that they keep their bad updates,
+ * which get a lower weight instead. That needs enough runs without one. */
+static void scale_rates(struct sim_variant *variant, const struct scenario *original, double factor)
+{
+    scenario_scale_rates(variant->scenario, factor);
+    if (factor < 1 && scenario_bad_rate(original) < MEASURE_MOSTLY) {
+        memcpy(variant->scenario->bad_updates.rates, original->bad_updates.rates,
+               sizeof original->bad_updates.rates);
+        variant->at_higher_rates = original;
+        variant->bad_weight = factor;
+    }
+}
+
 /* Repeats the choice at other rates. Rows that the requirements have ruled out stay so. */
 static int choose_at(const struct vary_table *table, struct sim_estimate_options options,
                      double factor, struct choice_strength *ret)
@@ -22,7 +35,7 @@ static int choose_at(const struct vary_table *table, struct sim_estimate_options
     for (uint32_t i = 0; i < count && code == 0; i++) {
         code = vary_scenario(table->vary, i, table->question->scenario, &variants[i].scenario);
         if (code == 0) {
-            scenario_scale_rates(variants[i].scenario, factor);
+            scale_rates(&variants[i], table->rows[i].scenario, factor);
         }
     }
     char *why = NULL;

@@ -105,11 +105,15 @@ int sim_variants_run(struct sim_variant *variants, const enum engine_id *engines
     options.each = collect;
     for (uint32_t i = 0; i < count; i++) {
         options.scenario = variants[i].scenario;
+        options.at_higher_rates = variants[i].at_higher_rates;
         options.engine = engines[i];
         options.ctx = &collectors[i];
         collectors[i] = (struct collector){
             options, &block, i, xcalloc(options.scenario->service_count + 1, sizeof(int64_t))};
         sim_estimate_begin(&variants[i].estimate, &options);
+        if (options.at_higher_rates != NULL) {
+            sim_strata_reweight(&variants[i].estimate.strata, variants[i].bad_weight);
+        }
         variants[i].row.sums = choice_sums_new(i);
     }
     uint32_t total = variants[0].estimate.strata.total; /* no policy changes the strata */

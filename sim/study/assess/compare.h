@@ -8,6 +8,10 @@
 
 struct sim_variant {
     struct scenario *scenario; /* owned */
+    /* If the scenario is this one with rarer failures, but with its bad updates; or NULL. The runs
+     * with a bad update then count `bad_weight` times as much as their rate says. */
+    const struct scenario *at_higher_rates;
+    double bad_weight;
     struct sim_estimate estimate;
     struct choice_row row; /* its `sums` are owned */
     uint32_t worst;        /* the service with the most downtime, or CAU_NO_NODE */

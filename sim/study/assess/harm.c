@@ -254,44 +254,25 @@ static void set_overall(struct sim_harm *harm, const struct scenario *scenario)
     harm->overall_error = weights > 0 ? sqrt(variance) / weights : 0;
 }
 
-/* Measures the kinds from `first` up to, but not including, `end`. */
-static void measure_kinds(struct sim_harm *harm, const struct sim_estimate_options *options,
-                          enum scenario_bad_kind first, enum scenario_bad_kind end)
+struct sim_harm sim_harm_measure(const struct sim_estimate_options *options)
 {
     const struct scenario *scenario = options->scenario;
+    struct sim_harm harm = {0};
     struct batch batch = {.options = options};
-    for (enum scenario_bad_kind kind = first; kind < end; kind++) {
-        harm->mean[kind] = NAN;
+    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
+        harm.mean[kind] = NAN;
         if (!scenario_has_bad_kind(scenario, kind)) {
             continue;
         }
-        add_cell(&batch, harm, kind,
+        add_cell(&batch, &harm, kind,
                  kind == BAD_CRASHES ? SIM_HARM_DELAYED_RUNS : SIM_HARM_KIND_RUNS);
         if (sim_harm_tries_past_canaries(kind) && scenario->options.policy.canary != 0) {
-            add_cell(&batch, harm, kind, SIM_HARM_KIND_RUNS)->spares_canaries = true;
+            add_cell(&batch, &harm, kind, SIM_HARM_KIND_RUNS)->spares_canaries = true;
         }
     }
     run_batch(&batch);
-    set_overall(harm, scenario);
-}
-
-struct sim_harm sim_harm_measure(const struct sim_estimate_options *options)
-{
-    struct sim_harm ret = {0};
-    measure_kinds(&ret, options, 0, BAD_KINDS);
-    return ret;
-}
-
-struct sim_harm sim_harm_measure_prompt(const struct sim_estimate_options *options)
-{
-    struct sim_harm ret = {.mean[BAD_CRASHES] = NAN};
-    measure_kinds(&ret, options, 0, BAD_CRASHES);
-    return ret;
-}
-
-void sim_harm_add_delayed(struct sim_harm *harm, const struct sim_estimate_options *options)
-{
-    measure_kinds(harm, options, BAD_CRASHES, BAD_KINDS);
+    set_overall(&harm, scenario);
+    return harm;
 }
 
 /* `more` has the paired differences, and `than` is the mean that they add to. */
@@ -446,4 +427,21 @@ char *sim_harm_describe_worse(const struct sim_harm *harm, const struct sim_harm
                      phrase, mean, limit,
                      mean > present ? bound_delayed(harm, NULL)
                                     : present + bound_delayed(harm, than));
+}
+
+char *sim_harm_screen(const struct sim_estimate_options *options, const struct sim_harm *than,
+                      uint32_t allowed)
+{
+    char *why = NULL;
+    for (enum scenario_bad_kind kind = 0; why == NULL && kind < BAD_KINDS; kind++) {
+        struct sim_harm harm = {0}; /* so the other kinds are no worse */
+        if (scenario_has_bad_kind(options->scenario, kind)) {
+            sim_harm_measure_kind(&harm, options, kind, SIM_HARM_KIND_RUNS);
+        }
+        if (kind != BAD_CRASHES || (harm.mean[kind] > fmax(than->mean[kind], allowed) &&
+                                    sim_harm_is_clearly_worse(&harm, than, kind))) {
+            why = sim_harm_describe_worse(&harm, than, allowed);
+        }
+    }
+    return why;
 }

@@ -37,11 +37,6 @@ static inline bool sim_harm_tries_past_canaries(enum scenario_bad_kind kind)
  * harming every node. */
 struct sim_harm sim_harm_measure(const struct sim_estimate_options *options);
 
-/* The same in two steps, since most runs are those of BAD_CRASHES. After the first, that kind is as
- * if the scenario could not have it. */
-struct sim_harm sim_harm_measure_prompt(const struct sim_estimate_options *options);
-void sim_harm_add_delayed(struct sim_harm *harm, const struct sim_estimate_options *options);
-
 /* The same for one kind that the scenario can have, with at most so many runs. */
 void sim_harm_measure_kind(struct sim_harm *ret, const struct sim_estimate_options *options,
                            enum scenario_bad_kind kind, uint32_t runs);
@@ -81,6 +76,11 @@ bool sim_harm_clearly_costs_quorum(const struct sim_harm *harm, const struct sim
 /* Does an update that crashes its node later cost quorum noticeably more often under `harm`?
  * Returns a description (malloc'd), or NULL. */
 char *sim_harm_describe_quorum(const struct sim_harm *harm, const struct sim_harm *than);
+
+/* Tries each kind in a few runs, until one is worse than under `than`. Returns as
+ * sim_harm_describe_worse does, but after NULL all runs may still show a worse kind. */
+char *sim_harm_screen(const struct sim_estimate_options *options, const struct sim_harm *than,
+                      uint32_t allowed);
 
 /* Describes the kind that sim_harm_find_worse returns, as in "an update that does not boot harms 5
  * nodes instead of 2" (malloc'd). Returns NULL if there is none. */

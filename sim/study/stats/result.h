@@ -140,6 +140,8 @@ struct result {
     uint32_t worst_service; /* the index of the one that RESULT_WORST_DOWN is about, unless 0 ms */
     uint32_t down_too_long; /* a bit for each requirement on downtime whose event happened */
     uint32_t unasked_out;   /* the most nodes out when a placement that matters was guessed */
+    uint32_t setbacks;      /* at least as many as any limit on failures or retries has counted */
+    bool is_undisturbed;    /* nothing failed by chance, apart from a bad update */
     bool took_node_out;
     bool lost_only_lag; /* writes were lost, but only as in any crash of an asynchronous primary */
     bool hides_failure; /* see sim_hidden_failures */

@@ -7,7 +7,7 @@
 #include "sim/study/tune/search.h"
 
 #include "core/util/owned.h"
-#include "sim/study/sample.h"
+#include "sim/study/shared_runs.h"
 #include "sim/study/tune/change.h"
 #include "sim/study/tune/steps.h"
 
@@ -17,12 +17,14 @@
 #include <math.h>
 #include <sys/param.h>
 
-#define FIRST_RUNS   64u
+#define FIRST_RUNS   32u
 #define CHART_POINTS 12u
 #define TASK_RUNS    64u
-#define TESTS_MAX    8u                  /* with many more, some candidate would pass by luck */
-#define BACK_OFF     0.04                /* of the duration, for each test that has failed */
-#define TEST_FIRST   (UINT64_C(1) << 40) /* the number of the first held-out run */
+#define TESTS_MAX    8u   /* with many more, some candidate would pass by luck */
+#define BACK_OFF     0.04 /* of the duration, for each test that has failed */
+/* The number of the first run of the search. The held-out runs count from 0, as those of `policy
+ * check` do, which then need not be simulated. */
+#define SEARCH_FIRST (UINT64_C(1) << 40)
 
 /* For the estimate of the work: how many policies usually get all runs in a contest, while the
  * winner is simplified, and while a safer policy is sought. */
@@ -95,7 +97,7 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
     const struct sampler *sampler = ctx;
     ret->scenario =
         tune_candidate_scenario(sampler->tune->space, &sampler->trials[cell].candidate, reterr_why);
-    ret->first = sampler->phase != TUNE_SEARCH ? TEST_FIRST : 0;
+    ret->first = sampler->phase == TUNE_SEARCH ? SEARCH_FIRST : 0;
     if (ret->scenario != NULL && sampler->phase >= TUNE_SCALED) {
         scenario_scale_rates(ret->scenario, sim_rate_scales[sampler->phase - TUNE_SCALED].factor);
     }
@@ -112,7 +114,7 @@ static char *describe_defect(const struct sampler *sampler, uint32_t cell, uint6
     again.scenario = again.scenario != NULL ? again.scenario : "CAPTURED.json";
     again.settings = over.settings;
     again.setting_count = over.count;
-    again.run = run + (sampler->phase != TUNE_SEARCH ? TEST_FIRST : 0);
+    again.run = run + (sampler->phase == TUNE_SEARCH ? SEARCH_FIRST : 0);
     sim_again_say(&command, &again);
     return xasprintf("a run %s, which is a bug in Caucus; `%s` shows it", what, command.data);
 }
@@ -259,8 +261,8 @@ bool tune_check_faults(struct tune *tune, uint32_t index, enum tune_check check)
     return trial->rejected == NULL && tune->rc == 0;
 }
 
-/* Unless `completely`, it skips the delayed crashes of a candidate that another kind rules out. */
-static bool measure_harm(struct tune *tune, uint32_t index, bool completely)
+/* With `screens`, a candidate that a few runs rule out is rejected, and not measured. */
+static bool measure_harm(struct tune *tune, uint32_t index, bool screens)
 {
     struct tune_trial *trial = &tune->trials[index];
     struct scenario *scenario = tune_candidate_scenario(tune->space, &trial->candidate, &tune->why);
@@ -273,10 +275,11 @@ static bool measure_harm(struct tune *tune, uint32_t index, bool completely)
         tune->rc = -EINVAL;
         return false;
     }
-    trial->harm = sim_harm_measure_prompt(&options);
-    if (completely ||
-        sim_harm_find_worse(&trial->harm, &tune->trials[0].harm, tune->max_harmed) == BAD_KINDS) {
-        sim_harm_add_delayed(&trial->harm, &options);
+    if (screens) {
+        trial->rejected = sim_harm_screen(&options, &tune->trials[0].harm, tune->max_harmed);
+    }
+    if (!screens || trial->rejected == NULL) {
+        trial->harm = sim_harm_measure(&options);
     }
     scenario_free(scenario);
     count_runs(tune, SIM_HARM_RUNS);
@@ -285,7 +288,7 @@ static bool measure_harm(struct tune *tune, uint32_t index, bool completely)
 
 bool tune_measure_harm(struct tune *tune, uint32_t index)
 {
-    return measure_harm(tune, index, true);
+    return measure_harm(tune, index, false);
 }
 
 /* Rejects it if a bad update does more harm than with the present policy. */
@@ -293,11 +296,13 @@ static bool check_harm(struct tune *tune, uint32_t index)
 {
     struct tune_trial *trial = &tune->trials[index];
     trial->harm_checked = true;
-    if (!measure_harm(tune, index, false)) {
+    if (!measure_harm(tune, index, true)) {
         return false;
     }
-    trial->rejected =
-        sim_harm_describe_worse(&trial->harm, &tune->trials[0].harm, tune->max_harmed);
+    if (trial->rejected == NULL) {
+        trial->rejected =
+            sim_harm_describe_worse(&trial->harm, &tune->trials[0].harm, tune->max_harmed);
+    }
     if (trial->rejected == NULL && tune->max_harmed == 0) {
         trial->rejected = sim_harm_describe_quorum(&trial->harm, &tune->trials[0].harm);
     }
@@ -327,7 +332,6 @@ static void assess(struct tune *tune, uint32_t index, bool quick)
                                                  .runs_flag = "--held-out",
                                                  .stop = tune->stop,
                                                  .seed = tune->again.seed,
-                                                 .first_run = TEST_FIRST,
                                                  .runs = tune->test_runs,
                                                  .jobs = tune->jobs};
     sim_assessment_clear(&trial->assessment);
@@ -697,6 +701,7 @@ static void complete_samples(struct tune *tune)
 int tune_run(struct tune *tune)
 {
     const struct tune_candidate present = tune_candidate_present();
+    sim_shared_runs_enable();
     if (!tune_faults_init(&tune->faults, tune->space->base, tune->again.seed, &tune->why)) {
         return tune->rc = -EINVAL;
     }
