@@ -35,6 +35,8 @@ static void append_choice(struct cau_text *text, const struct report *report)
                 : "Choose ");
         choice_append_explanation(text, choice, NULL);
     }
+    choice_append_rejection(text, choice);
+    choice_append_price(text, choice);
     choice_append_worst_case(text, choice);
     if (unsafe > 0) {
         cau_text_printf(text, " Safety violations rule out %zu of the %zu rows.", unsafe, count);

@@ -170,10 +170,13 @@ static void print_rows(FILE *settings, const struct chart *chart, size_t count)
         const struct choice_row *row = choice->rows[i];
         fprintf(settings, row->preferred ? "present = %zu\n" : "", i);
         if (row == row->best) {
-            CAU_OWNED char *heading =
-                xasprintf("%s: %s", row->preferred ? "Keep the current policy" : "Recommended",
-                          label_of(chart, i));
-            fprintf(settings, "best = %zu\nheading = ", i);
+            CAU_OWNED char *heading = xasprintf("%s %s",
+                                                choice->only_compares ? "Compared with"
+                                                : row->preferred      ? "Keep the current policy:"
+                                                                      : "Recommended:",
+                                                label_of(chart, i));
+            fprintf(settings, choice->only_compares ? "" : "best = %zu\n", i);
+            fputs("heading = ", settings);
             plot_quote(settings, heading, LABEL_MAX + 30);
             fputc('\n', settings);
         }

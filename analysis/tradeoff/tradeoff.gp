@@ -24,8 +24,10 @@ set grid xtics linetype 1 linewidth 0.5 linecolor rgb '#d0d0d0'
 set xtics nomirror textcolor rgb '#333333'
 set ytics scale 0 textcolor rgb '#1f2328'
 unset key
-set object 1 rectangle from graph 0, first best - 0.45 to graph 1, first best + 0.45 behind \
-    fillcolor rgb '#dff0e4' fillstyle solid noborder
+if (best >= 0) {
+    set object 1 rectangle from graph 0, first best - 0.45 to graph 1, first best + 0.45 behind \
+        fillcolor rgb '#dff0e4' fillstyle solid noborder
+}
 colour(row) = row == best ? 0x2e7d4f : 0x1f4e8c
 
 do for [p = 1:panels] {

@@ -517,9 +517,7 @@ static WORDS(outcome, "outcome", "Died", "Succeeded", "PartiallyFailed", "Failed
     static const struct scn_row id##_rows[] = {KEY(scenario_expect_result, value, __VA_ARGS__)};   \
     static const struct scn_table id = {ROWS(what, id##_rows, scenario_expect_result), .ref = of}
 #define BY_NAME(key, n, says)                                                                      \
-    {                                                                                              \
-#key, "{}", .type = SCN_RESULTS, .table = &(says), ARRAY(scenario_expect, key, n)          \
-    }
+    {#key, "{}", .type = SCN_RESULTS, .table = &(says), ARRAY(scenario_expect, key, n)}
 SAYS(status, "node", SCN_REF_NODE, WORD, NULL, .words = &cau_words_status,
      .min = CAU_STATUS_SUCCEEDED);
 SAYS(outcome, "coordinator", SCN_REF_COORDINATOR, WORD, NULL, .words = &outcome_words);
@@ -640,6 +638,7 @@ static const struct scn_row root_rows[] = {
     PERHAPS(measured, IN(scenario, measured), IN(scenario, captured)),
     KEY_OF(scenario, start_ms, start, DATE, "\"2030-01-01T00:00:00Z\""),
     KEY(scenario, seed, SEED, "1"),
+    KEY(scenario, draws_by_name, BOOL, UNLESS("false", 0)),
     {"cluster", .type = SCN_OBJECT, .table = &cluster, .required = ALWAYS},
     LIST(scenario, sites, site_count, "[{\"name\": \"site1\"}]", .min = 1,
          .max = SCENARIO_SITES_MAX),

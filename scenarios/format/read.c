@@ -3,6 +3,8 @@
 #include "scenarios/format/read.h"
 
 #include "core/cli/talk.h"
+#include "core/util/strv.h"
+#include "scenarios/format/put.h"
 
 #include <errno.h>
 #include <string.h>
@@ -207,12 +209,47 @@ struct scenario *scn_read_tree(const cJSON *root, const char *directory,
                          reterr_why);
 }
 
+static bool is_json(const char *text)
+{
+    JSON_OWNED *json = cJSON_ParseWithOpts(text, NULL, true);
+
+    return json != NULL;
+}
+
+bool scenario_is_key_setting(const char *setting)
+{
+    size_t size = strcspn(setting, ".[=");
+    CAU_OWNED char *key = xstrndup(setting, size);
+
+    return strchr(setting, '=') && scn_find_row(&scn_root, key) && !streq(key, "policy") &&
+           !streq(key, "start") &&
+           (setting[size] != '=' || !cau_option_find(key) || is_json(setting + size + 1));
+}
+
+static bool put_setting(cJSON *root, const char *setting, char **reterr_why)
+{
+    size_t size = strcspn(setting, "=");
+    const char *value = setting + size + 1;
+    CAU_OWNED char *path = xstrndup(setting, size);
+    CAU_TEXT(quoted);
+
+    cau_text_quote(&quoted, value);
+    return scn_json_put(root, path, is_json(value) ? value : quoted.data, reterr_why) == 0;
+}
+
 struct scenario *scenario_read(const char *text, size_t size, const struct scenario_over *over,
                                char **reterr_why)
 {
     JSON_OWNED *root = json_parse(text, size, reterr_why);
     struct scn_reader reader = {.over = over ? *over : (struct scenario_over){0}};
 
+    for (size_t i = 0; cJSON_IsObject(root) && i < reader.over.setting_count; i++) {
+        const char *setting = reader.over.settings[i];
+
+        if (scenario_is_key_setting(setting) && !put_setting(root, setting, reterr_why)) {
+            return NULL;
+        }
+    }
     return root ? read_scenario(reader, root, reterr_why) : NULL;
 }
 

@@ -118,7 +118,7 @@ static void apply_profile(struct scn_reader *reader, struct cau_options *options
     cau_option_rows_add(&reader->over_given, &options->given);
 }
 
-/* The one key that a command line may set, since windows go by it. A day means its midnight. */
+/* A day means its midnight. */
 static void apply_start(struct scn_reader *reader, const char *text)
 {
     struct scn_at top = {0}, at = {.parent = &top, .key = "start"};
@@ -145,11 +145,6 @@ static void apply_setting(struct scn_reader *reader, const char *setting,
     option = cau_option_find_any(name);
     if (!placed && strcmp(name, "start") == 0) {
         apply_start(reader, equals + 1);
-    } else if (!placed && scn_find_row(&scn_root, option ? option->name : name)) {
-        scn_fail(reader, &top, "\"%s\" refers to a key of the scenario%s%s", setting,
-                 option ? "; to set the option, write policy."
-                        : ", which can be set only in the file",
-                 option ? option->name : "");
     } else if (!option) {
         refuse_option(reader, &policy, "unknown option", name);
     } else if (cau_option_set_flag(reader->over.command, options, option, equals + 1, &why) < 0) {
@@ -165,7 +160,9 @@ static void apply_settings(struct scn_reader *reader, struct cau_options *option
     }
     cau_options_begin_layer(options);
     for (size_t i = 0; i < reader->over.setting_count && !reader->failed; i++) {
-        apply_setting(reader, reader->over.settings[i], options);
+        if (!scenario_is_key_setting(reader->over.settings[i])) { /* else it is in the document */
+            apply_setting(reader, reader->over.settings[i], options);
+        }
     }
     cau_option_rows_add(&reader->over_given, &options->given);
 }

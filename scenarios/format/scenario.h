@@ -109,6 +109,7 @@ struct scenario {
     struct scenario_measured measured;
     cau_msec start_ms;
     uint64_t seed;
+    bool draws_by_name; /* and not by the places in the lists; see sim/world/chance.h */
     struct scenario_patroni patroni;
     struct cau_quorum_options quorum;
     char *tie_breaker_node;  /* auto_tie_breaker_node as it was written; "": the lowest, */
@@ -185,12 +186,16 @@ struct scenario {
 /* What is said over a scenario's policy, and over a coordinator's changes of it; the later wins. */
 struct scenario_over {
     const char *profile;         /* the path of a file of options (profile.h), or NULL */
-    const char *const *settings; /* each "policy.NAME=VALUE" */
+    const char *const *settings; /* each "policy.NAME=VALUE", or see scenario_is_key_setting */
     size_t setting_count;
     const char *command;   /* prints notes about replaced values in this name; NULL: none */
     const char *assume;    /* one of SCENARIO_ASSUMPTIONS, or NULL */
     const char *directory; /* of the files that the scenario names; NULL: it may name none */
 };
+
+/* Does "PATH=VALUE" set a key of the scenario, as "nodes[0].boot=2m" does, rather than an option?
+ * VALUE is JSON, or else a string. `nodes` is both, and means the key unless it is given names. */
+bool scenario_is_key_setting(const char *setting);
 
 /* The sets of example failure rates that can be added to a scenario. */
 #define SCENARIO_ASSUMPTIONS "typical|bad-night"

@@ -47,7 +47,7 @@ static char *redact_axis(const char *axis)
     return xasprintf("%s=%s", name, values);
 }
 
-static void append_study_flags(struct cau_text *text, char *const *arguments)
+static void append_study_flags(struct cau_text *text, char *const *arguments, bool with_vary)
 {
     for (; *arguments != NULL; arguments++) {
         const struct study_flag *flag = find_study_flag(*arguments);
@@ -60,7 +60,7 @@ static void append_study_flags(struct cau_text *text, char *const *arguments)
         } else if (equals != NULL || arguments[1] != NULL) {
             const char *value = equals != NULL ? equals + 1 : *++arguments;
             CAU_OWNED char *axis = streq(flag->name, "--vary") ? redact_axis(value) : NULL;
-            cau_text_flag(text, flag->name, axis != NULL ? axis : value);
+            cau_text_flag(text, flag->name, axis == NULL ? value : with_vary ? axis : NULL);
         }
     }
 }
@@ -87,10 +87,28 @@ int inputs_save_command(const char *dir, const char *command, const char *file, 
     return write_editable(dir, command, "cmd.sh", script);
 }
 
+/* A path of --vary may mean something else in a saved scenario, so each design gets its own. */
+static int save_designs(const struct question *question, struct cau_text *flags)
+{
+    int code = 0;
+    for (uint32_t i = 0; code == 0 && i < question->designs.count; i++) {
+        CAU_OWNED char *name = xasprintf(INPUTS_DESIGN_FILE, i + 1);
+        cau_text_printf(flags, "%s\"$(dirname \"$0\")/%s\"", i == 0 ? " --vary scenario=" : "\\;",
+                        name);
+        code = inputs_save_file(question, name, question->designs.list[i]);
+    }
+    return code != 0
+               ? code
+               : inputs_save_command(question->out, question->command, "row-1.json", flags->data);
+}
+
 int inputs_save(const struct question *question)
 {
     CAU_TEXT(flags);
-    append_study_flags(&flags, question->arguments);
+    append_study_flags(&flags, question->arguments, question->designs.count == 0);
+    if (question->designs.count > 0) {
+        return save_designs(question, &flags);
+    }
     /* `tune` does not vary an option of its command line. */
     for (size_t i = 0; streq(question->command, "tune") && i < question->over.count; i++) {
         const struct cau_option *option = sim_over_option_of(question->over.settings[i]);

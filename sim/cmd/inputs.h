@@ -5,6 +5,8 @@
 
 #include "sim/cmd/question.h"
 
+#define INPUTS_DESIGN_FILE "row-%u.json" /* from 1 */
+
 /* Writes both files to the directory of --out. The scenario includes the profile, options, rates,
  * durations and faults of the command line, and cmd.sh has its other flags. */
 int inputs_save(const struct question *question);

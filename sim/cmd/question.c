@@ -70,6 +70,7 @@ int question_run(const struct cau_command *command, struct question *question, c
     free(question->file_name);
     scenario_free(question->scenario);
     sim_over_done(&question->over);
+    strv_clear(&question->designs);
     return code;
 }
 
@@ -318,6 +319,34 @@ struct sim_again question_again(const struct question *question)
     bool is_file = !question_is_live(question) && question->faults.texts.count == 0;
     return (struct sim_again){.scenario = is_file ? question->subject : NULL,
                               .over = &question->over};
+}
+
+bool question_has_file(const struct question *question)
+{
+    struct stat status;
+    return !question_is_live(question) &&
+           (stat(question->subject, &status) != 0 || S_ISREG(status.st_mode));
+}
+
+int question_read_file(const struct question *question, const char *path,
+                       const struct sim_over *over, struct scenario **ret)
+{
+    const struct scenario_over settings = sim_over_of(over, NULL);
+    struct added_faults faults = {.texts = question->faults.texts};
+    char *why = NULL;
+    if ((*ret = scenario_read_file(path, &settings, &why)) == NULL) {
+        return cau_say_why(question->command, why, CAU_EXIT_INPUT);
+    }
+    int code = add_faults(ret, &faults);
+    free(faults.indexes);
+    if (code != 0) {
+        return code;
+    }
+    sim_over_apply(over, *ret, NULL);
+    CAU_OWNED char *too_large = sim_too_large(*ret);
+    return too_large == NULL
+               ? 0
+               : cau_fail(question->command, CAU_EXIT_INPUT, "%s: %s", path, too_large);
 }
 
 enum engine_id question_engine(const struct question *question, const struct scenario *scenario,

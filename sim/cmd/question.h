@@ -27,6 +27,7 @@ struct question {
     struct added_faults faults;
     bool saves_options;        /* for a real run, so they have effects beyond the simulation */
     struct scenario *scenario; /* set by question_load */
+    struct strv designs;       /* the scenarios that --vary compares, as --out saves them */
     uint64_t seed;
     uint32_t jobs;
     bool seed_given, json, details;
@@ -68,12 +69,10 @@ struct question {
     "lists them."
 
 #define QUESTION_FAULT_FLAG                                                                        \
-    {                                                                                              \
-        "--fault", "KIND[:KEY=VALUE,...]...",                                                      \
-            "add a fault to the scenario, such as site_power:site=east,at=40m; `caucus help "      \
-            "faults` lists the kinds and keys",                                                    \
-            CAU_FLAG_CALL, .take = question_add_fault                                              \
-    }
+    {"--fault", "KIND[:KEY=VALUE,...]...",                                                         \
+     "add a fault to the scenario, such as site_power:site=east,at=40m; `caucus help "             \
+     "faults` lists the kinds and keys",                                                           \
+     CAU_FLAG_CALL, .take = question_add_fault}
 int question_add_fault(void *into, const struct cau_flag *flag, const char *text);
 
 /* Runs a command as cau_command_run does, and frees the question afterwards. */
@@ -88,6 +87,13 @@ bool question_is_example(const struct question *question);
 /* Reads the file or captures the cluster, with the given options as its policy, and fills in the
  * scenario, the seed and who decides. */
 int question_load(struct question *question);
+
+/* Can the subject be read again? A cluster or a pipe cannot. */
+bool question_has_file(const struct question *question);
+
+/* Reads a further file with the question's faults and with `over`, and prints no notes. */
+int question_read_file(const struct question *question, const char *path,
+                       const struct sim_over *over, struct scenario **ret);
 
 /* For the advice in a verdict. Verdicts go into pages, so the command line is omitted if it may
  * hold a secret. */

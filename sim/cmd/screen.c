@@ -152,8 +152,8 @@ void screen_add_verdicts(struct output *out, const struct sim_requirements *requ
 /* A field that is not listed here stays, so that no new warning can go missing. */
 static bool is_minor(const char *label)
 {
-    static const char *const labels[] = {"Based on", "Faults",   "Gain",
-                                         "Reasons",  "Rejected", "Weighted"};
+    static const char *const labels[] = {"Based on", "Faults",   "Gain",  "Given",
+                                         "Reasons",  "Rejected", "Stops", "Weighted"};
     for (size_t i = 0; i < ARRAY_SIZE(labels); i++) {
         if (streq(labels[i], label)) {
             return true;

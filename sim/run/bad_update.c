@@ -100,7 +100,7 @@ const struct scenario *sim_draw_bad_update(struct sim_drawn *drawn, const struct
         update->break_count = 1;
     }
     if (drawn->bad.some_nodes) {
-        const struct sim_chance chance = {.seed = seed, .run = run};
+        const struct sim_chance chance = sim_chance_of(scenario, seed, run);
         update->bad_on = drawn->nodes = xcalloc(scenario->node_count, sizeof *drawn->nodes);
         update->bad_on_count = draw_nodes(&chance, scenario->node_count, drawn->nodes);
     }

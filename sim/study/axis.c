@@ -16,16 +16,27 @@ char *sim_axis_parse(struct sim_axis *ret, const char *argument)
     size_t size = strcspn(argument, "= ");
     const char *values = argument + size + strspn(argument + size, " ");
     CAU_OWNED char *name = xstrndup(argument, size);
-    *ret = (struct sim_axis){.option = cau_option_find_any(name + strspn(name, "-"))};
+    *ret = (struct sim_axis){0};
     if (size == 0 || *values != '=' || values[1] == '\0') {
         return xasprintf("must be OPTION=VALUES, like max_failed_nodes=0..3, is %s", argument);
     }
-    if (ret->option == NULL) {
-        CAU_OWNED char *unknown = cau_option_unknown("unknown option", name);
-        return xasprintf("%s: %s", name, unknown);
+    CAU_OWNED char *first = xasprintf("%s%.*s", name, (int)strcspn(values, ",;."), values);
+    if (!streq(name, SIM_AXIS_FILES) && !scenario_is_key_setting(first)) {
+        const char *bare = starts_with(name, "policy.") ? name + strlen("policy.") : name;
+        ret->option = cau_option_find_any(bare + strspn(bare, "-"));
+        if (ret->option == NULL) {
+            CAU_OWNED char *unknown = cau_option_unknown("unknown option or key", bare);
+            return xasprintf("%s: %s", name, unknown);
+        }
     }
+    ret->name = xstrdup(ret->option != NULL ? ret->option->name : name);
     ret->text = values + 1;
     return NULL;
+}
+
+static bool has_type(const struct cau_option *option, enum cau_option_type type)
+{
+    return option != NULL && option->type == type;
 }
 
 static void add_site_orders(struct sim_axis *axis, const struct scenario *scenario)
@@ -56,6 +67,9 @@ static void add_site_orders(struct sim_axis *axis, const struct scenario *scenar
 static bool add_all(struct sim_axis *axis, const struct scenario *scenario)
 {
     const struct cau_option *option = axis->option;
+    if (option == NULL) {
+        return false;
+    }
     if (cau_option_is_switch(option)) {
         strv_split(&axis->values, "false,true", ",");
     }
@@ -70,7 +84,7 @@ static bool add_all(struct sim_axis *axis, const struct scenario *scenario)
 
 bool sim_axis_parse_number(const struct cau_option *option, const char *text, double *ret)
 {
-    bool is_duration = option->type == CAU_OPTION_DURATION;
+    bool is_duration = has_type(option, CAU_OPTION_DURATION);
     uint64_t number;
     int64_t ns;
     if (cau_whole_read(text, 0, UINT64_MAX, &number)) {
@@ -119,9 +133,9 @@ static void add_item(struct sim_axis *axis, const char *text, size_t size)
         strv_add_once(&axis->values, item);
         return;
     }
-    bool is_duration = axis->option->type == CAU_OPTION_DURATION;
+    bool is_duration = has_type(axis->option, CAU_OPTION_DURATION);
     axis->is_range = axis->values.count == 0 && from != to &&
-                     (is_duration || axis->option->type == CAU_OPTION_COUNT);
+                     (is_duration || has_type(axis->option, CAU_OPTION_COUNT));
     axis->from = fmin(from, to);
     axis->to = fmax(from, to);
     if (strspn(item, "0123456789.-") == size || !is_duration) {
@@ -135,9 +149,16 @@ static void add_item(struct sim_axis *axis, const char *text, size_t size)
 }
 
 /* Semicolons separate values that have commas in them, as windows and gates may. */
+static bool needs_semicolons(const struct sim_axis *axis)
+{
+    return (axis->option != NULL && axis->option->check != NULL) ||
+           strchr(axis->text, ';') != NULL ||
+           (axis->option == NULL && strchr(axis->text, '{') != NULL);
+}
+
 static void add_list(struct sim_axis *axis)
 {
-    bool has_commas = axis->option->check != NULL || strchr(axis->text, ';') != NULL;
+    bool has_commas = needs_semicolons(axis);
     const char *separator = has_commas ? ";" : ",", *filler = has_commas ? "; " : ", ";
     for (const char *at = axis->text; *(at += strspn(at, filler)) != '\0';
          at += strcspn(at, separator)) {
@@ -170,11 +191,11 @@ static bool may_have_decimal_comma(const char *text)
 
 char *sim_axis_expand(struct sim_axis *axis, const struct scenario *scenario)
 {
-    const char *name = axis->option->name;
+    const char *name = axis->name;
     if (streq(name, "site_aware_updating_order") && scenario->site_count < 2) {
         return xasprintf("%s: the cluster has only one site", name);
     }
-    if (axis->option->type == CAU_OPTION_DURATION && may_have_decimal_comma(axis->text)) {
+    if (has_type(axis->option, CAU_OPTION_DURATION) && may_have_decimal_comma(axis->text)) {
         return xasprintf("%s=%s: the comma is ambiguous; give each value a unit, as in 1m,5h, and "
                          "write fractions with a point, as in 1.5h",
                          name, axis->text);
@@ -183,12 +204,15 @@ char *sim_axis_expand(struct sim_axis *axis, const struct scenario *scenario)
         add_list(axis);
     } else if (!add_all(axis, scenario)) {
         return xasprintf(
-            "%s: \"all\" would be too many values; list the values, like 1..3 or 5m,15m", name);
+            axis->option != NULL
+                ? "%s: \"all\" would be too many values; list the values, like 1..3 or 5m,15m"
+                : "%s: \"all\" works only for options; list the values",
+            name);
     }
-    if (axis->values.count < 2) {
+    if (axis->values.count < 2 && !streq(name, SIM_AXIS_FILES)) { /* see vary_expand */
         return xasprintf("%s=%s: at least two values are needed: a list separated by \"%c\", or a "
                          "range of numbers or durations like 1..3",
-                         name, axis->text, axis->option->check != NULL ? ';' : ',');
+                         name, axis->text, needs_semicolons(axis) ? ';' : ',');
     }
     return NULL;
 }
@@ -196,4 +220,5 @@ char *sim_axis_expand(struct sim_axis *axis, const struct scenario *scenario)
 void sim_axis_clear(struct sim_axis *axis)
 {
     strv_clear(&axis->values);
+    cau_replace(&axis->name, NULL);
 }

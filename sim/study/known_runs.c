@@ -77,7 +77,7 @@ const void *sim_known_runs_find(const struct sim_known_runs *known, uint64_t num
     if (count == 0) {
         return NULL;
     }
-    const struct sim_chance chance = {.seed = known->seed, .run = number};
+    const struct sim_chance chance = sim_chance_of(known->scenario, known->seed, number);
     const struct sim_bad_update bad = sim_bad_update_of(known->scenario, known->seed, number);
     for (uint32_t i = 0; !bad.some_nodes && i < MIN(count, RUNS_MAX); i++) {
         const struct known_run *run = &table->runs[i];

@@ -57,7 +57,7 @@ void sim_over_apply(const struct sim_over *over, struct scenario *scenario, cons
             sim_duration_is_replaceable(scenario, kind) ? 0 : over->durations.of[kind];
     }
     CAU_OWNED char *text = sim_durations_format(&unused);
-    if (text != NULL) {
+    if (text != NULL && command != NULL) {
         cau_say(command, "note: --durations %s has no effect: it replaces only assumed durations",
                 text);
     }
@@ -112,7 +112,8 @@ const struct cau_option *sim_over_option_of(const char *setting)
 {
     const char *key = starts_with(setting, "policy.") ? setting + strlen("policy.") : setting;
     CAU_OWNED char *name = xstrndup(key, strcspn(key, "="));
-    return strchr(key, '=') != NULL ? cau_option_find_any(name) : NULL;
+    return strchr(key, '=') != NULL && !scenario_is_key_setting(setting) ? cau_option_find_any(name)
+                                                                         : NULL;
 }
 
 static char *redact_table(const char *text)

@@ -40,7 +40,8 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
          CAU_FLAG_TRUTH, .offset = offsetof(struct sim_over, coordinator_outside)},                \
     {                                                                                              \
         "--set", "NAME=VALUE...",                                                                  \
-            "the same as --NAME VALUE; start=2027-01-09 sets the day on which the run starts",     \
+            "the same as --NAME VALUE. NAME may also be a key of a scenario file, as in "          \
+            "'nodes[0].boot=3m', or start=2027-01-09 for the day on which the run starts",         \
             CAU_FLAG_CALL, .take = sim_over_set                                                    \
     }
 
@@ -61,7 +62,7 @@ const char *sim_over_name(const struct sim_over *over);
 struct scenario_over sim_over_of(const struct sim_over *over, const char *command);
 
 /* Applies --durations and --coordinator-outside to a scenario that has been read. Prints a note
- * about each figure that has no effect. */
+ * about each figure that has no effect, unless `command` is NULL. */
 void sim_over_apply(const struct sim_over *over, struct scenario *scenario, const char *command);
 void sim_over_done(struct sim_over *over);
 

@@ -8,12 +8,50 @@
 #include <gsl/gsl_cdf.h>
 #include <math.h>
 
+/* A fault has no name. It is known by its kind, its sites, and how many such faults precede it. */
+static uint64_t hash_fault(const struct scenario *scenario, uint32_t index)
+{
+    const struct scenario_fault *fault = &scenario->faults[index];
+    uint64_t hash = SCENARIO_HASH + fault->kind;
+
+    for (uint32_t i = 0; i < fault->site_count; i++) {
+        hash = scenario_hash(hash, scenario->sites[fault->sites[i]].name);
+    }
+    for (uint32_t i = 0; i < index; i++) {
+        const struct scenario_fault *other = &scenario->faults[i];
+        bool same_sites = other->site_count == fault->site_count &&
+                          (fault->site_count == 0 || other->sites[0] == fault->sites[0]);
+
+        hash += (uint64_t)(other->kind == fault->kind && same_sites) << 32;
+    }
+    return hash;
+}
+
+static uint64_t hash_sub(const struct scenario *scenario, enum sim_purpose purpose, uint32_t sub)
+{
+    if (purpose == SIM_FOR_STAGE_FAILURE || purpose == SIM_FOR_INSTALL ||
+        purpose == SIM_FOR_INSTALL_FAILURE) {
+        return scenario_hash(SCENARIO_HASH, scenario->updates[sub].id);
+    }
+    if (purpose == SIM_FOR_FAULT || purpose == SIM_FOR_REPAIR) {
+        return hash_fault(scenario, sub);
+    }
+    return purpose == SIM_FOR_CATCH_UP ? scenario_hash(SCENARIO_HASH, scenario->roles[sub].name)
+                                       : sub;
+}
+
 static philox4x64_ctr_t drawn_for(const struct sim_chance *chance, uint32_t node,
                                   enum sim_purpose purpose, uint32_t sub, uint64_t index)
 {
     philox4x64_ctr_t counter = {{node, (uint64_t)purpose, sub, index}};
     philox4x64_key_t key = {{chance->seed, chance->run}};
 
+    if (chance->names != NULL) {
+        counter.v[0] = node < chance->names->node_count
+                           ? scenario_hash(SCENARIO_HASH, chance->names->nodes[node].name)
+                           : node;
+        counter.v[2] = hash_sub(chance->names, purpose, sub);
+    }
     return philox4x64(counter, key);
 }
 
@@ -170,7 +208,8 @@ static sim_nsec due_after(sim_nsec since, sim_nsec delay)
 sim_nsec sim_chance_next_fault(const struct sim_chance *chance, const struct scenario_dist *dist,
                                uint32_t node, uint32_t fault, uint64_t index, sim_nsec now)
 {
-    const struct sim_chance unlogged = {.seed = chance->seed, .run = chance->run};
+    const struct sim_chance unlogged = {
+        .seed = chance->seed, .run = chance->run, .names = chance->names};
     sim_nsec due =
         due_after(now, sim_chance_draw(&unlogged, dist, node, SIM_FOR_FAULT, fault, index));
 

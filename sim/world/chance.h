@@ -4,7 +4,10 @@
  * asks once more changes everybody's random conditions. Here a draw is named by (seed, run, node,
  * purpose, sub, index) and computed from these names alone (Random123's Philox), one uniform a
  * draw, through the inverse distribution. Two policies under one seed therefore meet the same
- * random conditions. */
+ * random conditions.
+ *
+ * Nodes, roles, updates and faults are identified by their index, or with draws_by_name by their
+ * name, so that two scenarios with different lists meet the same conditions where they agree. */
 #ifndef SIM_CHANCE_H
 #define SIM_CHANCE_H
 
@@ -68,8 +71,16 @@ struct sim_draw_log {
 
 struct sim_chance {
     uint64_t seed, run;
-    struct sim_draw_log *log; /* or NULL */
+    struct sim_draw_log *log;     /* or NULL */
+    const struct scenario *names; /* if it has draws_by_name; else NULL */
 };
+
+static inline struct sim_chance sim_chance_of(const struct scenario *scenario, uint64_t seed,
+                                              uint64_t run)
+{
+    return (struct sim_chance){
+        .seed = seed, .run = run, .names = scenario->draws_by_name ? scenario : NULL};
+}
 
 /* One uniform number in the open interval (0, 1), an odd multiple of 2^-53. */
 double sim_chance_uniform(const struct sim_chance *chance, uint32_t node, enum sim_purpose purpose,

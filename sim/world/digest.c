@@ -522,7 +522,7 @@ static void clear_unread(struct sim_world *copy)
     copy->stamp = copy->membership = 0;
     copy->ahead = false;
     copy->ports = NULL;
-    copy->scenario = NULL;
+    copy->scenario = copy->chance.names = NULL;
 }
 
 bool sim_world_digest(const struct sim_world *w, uint32_t coordinator, uint64_t last_op,

@@ -208,7 +208,8 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
     lay_out(w, setup);
     memset(w + 1, 0, w->at_blobs - sizeof *w);
     w->scenario = s;
-    w->chance = (struct sim_chance){.seed = setup->seed, .run = setup->run, .log = setup->draws};
+    w->chance = sim_chance_of(s, setup->seed, setup->run);
+    w->chance.log = setup->draws;
     w->timer_settle_soon = w->timer_window = NONE;
     w->patroni = (struct patroni){.leader = NONE, .timer_key = NONE, .timer_demotion = NONE};
     w->part_free = w->strongest = w->note_free = NONE;

@@ -4,8 +4,9 @@
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/forecast/answer.h"
+#include "sim/cmd/vary/advice.h"
+#include "sim/cmd/vary/contrast.h"
 #include "sim/cmd/vary/strength.h"
-#include "sim/cmd/vary/table.h"
 #include "sim/study/shared_runs.h"
 
 #include <inttypes.h>
@@ -65,21 +66,35 @@ static int run_rows(struct vary_table *table, struct sim_estimate_options option
 {
     char *why = NULL;
     uint32_t count = table->vary->row_count;
-    bool searches = options.scenario->node_count <= FORECAST_WORST_NODES_MAX;
-    options.again.scenario = NULL; /* the command would lack the row's values */
-    int rc = sim_variants_run(table->rows, table->engines, count, options, table->required, &why);
-    for (uint32_t i = 0; rc == 0 && searches && i < count; i++) {
-        rc = sim_variant_search(&table->rows[i], &options, &why);
-    }
+    int rc = sim_variants_run(table->rows, table->engines, count, options, &why);
     return rc == 0 ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+}
+
+static int search_rows(struct vary_table *table, const struct sim_estimate_options *options)
+{
+    char *why = NULL;
+    for (uint32_t i = 0; i < table->vary->row_count; i++) {
+        CAU_AT_END(verify_worst_done) struct verify_worst worst = {0};
+        if (table->rows[i].scenario->node_count > FORECAST_WORST_NODES_MAX) {
+            continue;
+        }
+        if (sim_variant_search(&table->rows[i], options, table->advises ? NULL : &worst, &why) !=
+            0) {
+            return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+        }
+        vary_keep_worst_cases(table, i, &worst.cases);
+    }
+    return 0;
 }
 
 static int compare(struct request *request, struct sim_estimate_options *options)
 {
     const struct sim_requirements *required = &request->required;
     CAU_AT_END(vary_table_clear)
-    struct vary_table table = {
-        .question = &request->question, .vary = &request->vary, .required = required};
+    struct vary_table table = {.question = &request->question,
+                               .vary = &request->vary,
+                               .required = required,
+                               .advises = !vary_has_design(&request->vary)};
     CAU_TEXT(note);
     sim_shared_runs_enable();
     int code = vary_table_init(&table, &options->engine, &note);
@@ -93,16 +108,18 @@ static int compare(struct request *request, struct sim_estimate_options *options
             request->runs > 0 ? "asked for" : "needed for --require", RUNS_VARY_MAX);
     }
     if (code != 0 || (code = run_rows(&table, *options)) != 0 ||
-        (code = vary_table_decide(&table, request->runs)) != 0) {
+        (code = search_rows(&table, options)) != 0 ||
+        (table.advises && (code = vary_decide(&table, request->runs)) != 0)) {
         return code;
     }
     bool mixed = false;
     for (uint32_t i = 0; i < request->vary.row_count; i++) {
         mixed |= table.engines[i] != options->engine;
     }
-    OUTPUT *out = vary_table_output(&table);
+    OUTPUT *out = table.advises ? vary_output_advice(&table) : vary_output_contrast(&table);
     CAU_OWNED char *assumed = scenario_assumptions(options->scenario);
-    if (assumed != NULL && (code = vary_add_strength(out, &table, *options)) != 0) {
+    if (table.advises && assumed != NULL &&
+        (code = vary_add_strength(out, &table, *options)) != 0) {
         return code;
     }
     output_field(out, "Based on",
@@ -110,11 +127,23 @@ static int compare(struct request *request, struct sim_estimate_options *options
                  " simulated runs per row, under the same random conditions (engine %s%s).",
                  options->runs, engine_name(options->engine),
                  mixed ? ", or heap where shared links change the duration by 5 % or less" : "");
+    if (!table.advises) {
+        output_field(out, "Based on",
+                     "The faults are permanent losses of a node, a site, a link or the witness, "
+                     "each at its worst moment.");
+    }
     forecast_output_strata(out, &table.rows[0].estimate);
     forecast_output_before(out, &table.rows[0].estimate);
     forecast_output_assumptions(out, options->scenario);
     forecast_output_scripted_faults(out, options->scenario);
     output_field(out, "Note", "%s", note.data);
+    if (!table.advises) {
+        output_field(
+            out, "Note", "Caucus recommends no design, because it does not know their prices.%s",
+            sim_has_failures(options->scenario) ? ""
+                                                : " Nothing fails in the random runs; --assume "
+                                                  "typical adds example failure rates.");
+    }
     if (options->scenario->node_count > FORECAST_WORST_NODES_MAX) {
         output_field(out, "Note", "worst cases are not compared above %u nodes",
                      FORECAST_WORST_NODES_MAX);
@@ -122,6 +151,9 @@ static int compare(struct request *request, struct sim_estimate_options *options
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     answer_begin_json(&json, &request->question, options);
+    if (table.advises) {
+        vary_put_advice(&json, &table);
+    }
     return vary_table_answer(&table, out, &json);
 }
 
@@ -148,22 +180,37 @@ static int execute(void *arguments)
     return forecast(request);
 }
 
+/* --vary scenario=FILES may have set the subject already. */
+static int replace_subject(void *into, const char *word)
+{
+    struct request *request = into;
+    if (request->question.subject != request->vary.first_file) {
+        return cau_usage_error(COMMAND, "%s: unexpected argument; the scenario or cluster is %s",
+                               word, request->question.subject);
+    }
+    request->question.subject = word;
+    return 0;
+}
+
 static const struct cau_command command = {
     .name = COMMAND,
     .usage = "forecast SCENARIO|CLUSTER [OPTION]...",
-    .about = "Simulates many runs and prints what to expect of the next one: the order of the "
-             "nodes, the duration, which services are interrupted, what the run waits for, when "
-             "the fewest votes are left, and the worst effect of a single fault of a node, a site "
-             "or the witness. With --vary, it compares values of an option instead, and recommends "
-             "one.\n\n" QUESTION_SUBJECT_HELP,
+    .about =
+        "Simulates many runs and prints what to expect of the next one: the order of the "
+        "nodes, the duration, which services are interrupted, what the run waits for, when "
+        "the fewest votes are left, and the worst effect of a single fault of a node, a site "
+        "or the witness. With --vary, it compares values of an option instead, and recommends "
+        "one; or it shows what designs of the cluster gain and cost.\n\n" QUESTION_SUBJECT_HELP,
     .background = QUESTION_CLUSTER_HELP,
     CAU_FLAGS(flag_list),
     .common = "--vary --require --runs --out --details --profile --assume",
     .print_more = required_print_forms,
     .notes = QUESTION_OPTIONS_HELP,
-    .exit_codes = "0 all requirements pass (with --vary: in the recommended row); 1 a requirement "
+    .exit_codes = "0 all requirements pass (with --vary: in the recommended row, or in any "
+                  "design); 1 a requirement "
                   "fails or is inconclusive; 64 usage error; 65 invalid scenario, profile or "
                   "directory; 69 cluster unreachable; 70 internal error.",
+    .word = replace_subject,
     .option = sim_over_option,
     .run = execute,
 };

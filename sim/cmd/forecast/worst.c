@@ -88,8 +88,8 @@ static void append_quorum(struct cau_text *text, const struct collector *collect
     cau_text_say(text, count == 0 ? "quorum holds after each fault\n" : "\n");
 }
 
-static void append_cases(struct cau_text *text, const struct scenario *scenario,
-                         const struct verify_cases *cases)
+void forecast_append_singles(struct cau_text *text, const struct scenario *scenario,
+                             const struct verify_cases *cases)
 {
     const struct verify_case *worst[4];
     uint32_t count = verify_worst_singles(cases, worst);
@@ -135,7 +135,7 @@ void forecast_output_singles(struct output *out, const struct scenario *scenario
                              const struct verify_cases *cases)
 {
     CAU_TEXT(text);
-    append_cases(&text, scenario, cases);
+    forecast_append_singles(&text, scenario, cases);
     output_field(out, "Worst case", "%s", text.data);
 }
 
@@ -153,7 +153,7 @@ static int search_and_describe(struct forecast_worst *ret,
         verify_worst_search(&worst, scenario, &space, &search, (struct sim_subject){0}, reterr_why);
     if (rc == 0) {
         CAU_TEXT(text);
-        append_cases(&text, scenario, &worst.cases);
+        forecast_append_singles(&text, scenario, &worst.cases);
         append_quorum(&text, &collector);
         ret->tried = collector.tried;
         ret->text = xstrdup(text.data);

@@ -31,7 +31,9 @@ int forecast_worst_make(struct forecast_worst *ret, const struct sim_estimate_op
                         const struct forecast *forecast, char **reterr_why);
 void forecast_worst_done(struct forecast_worst *worst);
 
-/* That field for the cases of any search. */
+/* The lines of that field for the cases of any search, and the field itself. */
+void forecast_append_singles(struct cau_text *text, const struct scenario *scenario,
+                             const struct verify_cases *cases);
 void forecast_output_singles(struct output *out, const struct scenario *scenario,
                              const struct verify_cases *cases);
 

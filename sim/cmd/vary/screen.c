@@ -92,7 +92,7 @@ static void add_fields(struct output *out, const struct vary_table *table,
     for (size_t i = 0; table->has_strength && i < SIM_RATE_SCALES; i++) {
         depends |= table->strengths[i].outcome != CHOICE_HOLDS;
     }
-    if (limits.items == 0) {
+    if (limits.items == 0 && table->has_strength) {
         output_field(out, "Strength", "%s",
                      depends ? "The choice depends on the assumed rates." : "");
         strv_add(&replaced, "Strength");
@@ -116,21 +116,22 @@ static void render(struct output *out, const void *data, struct screen_limits li
         select_rows(table, limits.items, shown);
     }
     output_paragraph(out, "%s", table->lead);
-    screen_add_verdicts(out, table->required, &table->rows[table->choice].assessment, limits);
+    if (table->advises) {
+        screen_add_verdicts(out, table->required, &table->rows[table->choice].assessment, limits);
+    } else {
+        vary_table_add_verdicts(out, table);
+    }
     vary_table_add(out, table, columns, count, shown);
     if (limits.minor && equal.size > 0) {
         output_paragraph(out, VARY_ABOUT_EQUAL, equal.data);
     }
     vary_append_flags(&flags, table->vary, table->choice, table->question);
-    if (flags.size > 0) {
+    if (flags.size > 0 && table->advises) {
         output_command(out, "Flags", flags.data);
     }
     add_fields(out, table, limits);
     if (table->question->scenario->captured) {
         output_field(out, "Assumed", "the durations of operations that were never measured");
-    }
-    if (!limits.minor && !vary_table_is_sampled(table)) {
-        output_field(out, "Based on", "single faults; the percentages are not probabilities");
     }
     list_omitted_rows(omitted, table, shown);
     if (count < all && !limits.terse) {

@@ -33,14 +33,13 @@ static int choose_at(const struct vary_table *table, struct sim_estimate_options
         options.runs = MAX(options.runs / 8, MIN(options.runs, FEWEST_RUNS));
     }
     for (uint32_t i = 0; i < count && code == 0; i++) {
-        code = vary_scenario(table->vary, i, table->question->scenario, &variants[i].scenario);
+        code = vary_scenario(table->vary, i, table->question, &variants[i].scenario);
         if (code == 0) {
             scale_rates(&variants[i], table->rows[i].scenario, factor);
         }
     }
     char *why = NULL;
-    if (code == 0 && sim_variants_run(variants, table->engines, count, options,
-                                      &(struct sim_requirements){0}, &why) != 0) {
+    if (code == 0 && sim_variants_run(variants, table->engines, count, options, &why) != 0) {
         code = cau_say_why(table->question->command, why, CAU_EXIT_INTERNAL);
     }
     for (uint32_t i = 0; i < count && code == 0; i++) {
@@ -61,65 +60,22 @@ static int choose_at(const struct vary_table *table, struct sim_estimate_options
     return code;
 }
 
-/* The same for the worst cases of `verify`, in which only the harm of bad updates has a rate. */
-static struct choice_strength choose_worst_at(const struct vary_table *table, double factor)
-{
-    struct choice choice = table->rule;
-    CAU_OWNED struct choice_row *copies = xcalloc(choice.count, sizeof *copies);
-    struct choice_row *rows[VARY_ROWS_MAX];
-    double rate = scenario_bad_rate(table->question->scenario);
-    for (uint32_t i = 0; i < choice.count; i++) {
-        copies[i] = table->rows[i].row;
-        copies[i].means[MEASURE_HARMED] *= rate * factor > 1 ? 1 / rate : factor;
-        rows[i] = &copies[i];
-    }
-    choice.rows = rows;
-    choice_make(&choice);
-    return choice_strength_of(&choice, table->choice);
-}
-
-static void append_strength(struct cau_text *text, struct vary_table *table)
-{
-    table->has_strength = true;
-    choice_append_strength(text, &table->rule, table->strengths);
-    if (table->required->sampled_count > 0) {
-        cau_text_say(text, " The requirements were judged only at the assumed rates.");
-    }
-}
-
 int vary_add_strength(struct output *out, struct vary_table *table,
                       struct sim_estimate_options options)
 {
     CAU_TEXT(text);
-    options.requirement_count = options.rare = 0;
-    options.again.scenario = NULL;
+    options.rare = 0;
     for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
         int code = choose_at(table, options, sim_rate_scales[i].factor, &table->strengths[i]);
         if (code != 0) {
             return code;
         }
     }
-    append_strength(&text, table);
-    output_field(out, "Strength", "%s", text.data);
-    return 0;
-}
-
-void vary_add_worst_strength(struct output *out, struct vary_table *table)
-{
-    const struct scenario *scenario = table->question->scenario;
-    CAU_OWNED char *assumed = scenario_assumptions(scenario);
-    CAU_TEXT(text);
-    cau_text_printf(
-        &text,
-        "The choice rests on the worst effect of each single fault, however rare it is. "
-        "%s; `caucus forecast --vary` weighs all faults by their rates.",
-        scenario_bad_rate(scenario) > 0 ? "Only the harm of bad updates is weighed by a rate"
-                                        : "The table uses no failure rates");
-    if (assumed != NULL) {
-        for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
-            table->strengths[i] = choose_worst_at(table, sim_rate_scales[i].factor);
-        }
-        append_strength(&text, table);
+    table->has_strength = true;
+    choice_append_strength(&text, &table->rule, table->strengths);
+    if (table->required->sampled_count > 0) {
+        cau_text_say(&text, " The requirements were judged only at the assumed rates.");
     }
     output_field(out, "Strength", "%s", text.data);
+    return 0;
 }

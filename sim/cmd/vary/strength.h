@@ -9,7 +9,4 @@
 int vary_add_strength(struct output *out, struct vary_table *table,
                       struct sim_estimate_options options);
 
-/* For `verify`: states what the choice rests on, and does the same if the rates are assumed. */
-void vary_add_worst_strength(struct output *out, struct vary_table *table);
-
 #endif

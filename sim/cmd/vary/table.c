@@ -4,16 +4,17 @@
 #include "analysis/tradeoff/tradeoff.h"
 #include "core/cli/options_notes.h"
 #include "core/util/owned.h"
+#include "scenarios/format/write.h"
 #include "sim/cmd/answer.h"
+#include "sim/cmd/inputs.h"
 #include "sim/cmd/vary/screen.h"
-#include "sim/study/tune/change.h"
 
 #include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
 
+#define SHORT_NAME  20u
 #define TIE_COLUMNS 3u /* the first measures, which the table shows if none differs */
-#define FEW_RUNS    1000u
 
 /* The engine must not decide between two rows, so they share it if they have the same parallelism
  * or a similar duration. Other rows keep the engine that their plan would use. */
@@ -47,28 +48,65 @@ static bool has_current_value(const struct vary_table *table, uint32_t row, uint
     const struct cau_options *own = &table->rows[row].scenario->options;
     const struct cau_options *current = &table->question->scenario->options;
     const struct cau_option *option = table->vary->axes[axis].option;
-    return cau_option_equal(own, current, option) &&
-           !(vary_needs_default(current, option) && own->max_failed_nodes_given);
+    return option == NULL ||
+           (cau_option_equal(own, current, option) &&
+            !(vary_needs_default(current, option) && own->max_failed_nodes_given));
+}
+
+static bool is_current_design(const struct vary_table *table, struct scenario design)
+{
+    design.draws_by_name = table->question->scenario->draws_by_name;
+    CAU_OWNED char *own = scenario_write(&design),
+                   *given = scenario_write(table->question->scenario);
+    return table->vary->first_file != table->question->subject && streq(own, given);
+}
+
+/* Sets the command that repeats a run of the row. */
+static void set_again(struct vary_table *table, uint32_t index)
+{
+    const struct question *question = table->question;
+    struct sim_again *again = &table->rows[index].again;
+    struct sim_over *over = table->overs[index] = xmalloc(sizeof *over);
+    const char *file = vary_inputs(table->vary, index, question, over);
+    *again = question_again(question);
+    if (again->over != NULL) {
+        again->over = over;
+        again->scenario = streq(file, question->subject) ? again->scenario : file;
+    } else if (vary_has_design(table->vary)) { /* --out saves what cannot be named */
+        strv_addf(&table->files, "%s/" INPUTS_DESIGN_FILE, question->out, index + 1);
+        again->scenario = table->files.list[index];
+    } else {
+        again->settings = over->settings;
+        again->setting_count = over->count;
+    }
 }
 
 static int init_row(struct vary_table *table, uint32_t index, enum engine_id *engine,
                     struct cau_text *notes)
 {
     const struct vary *vary = table->vary;
-    const struct scenario *base = table->question->scenario;
     struct sim_variant *row = &table->rows[index];
-    int code = vary_scenario(vary, index, base, &row->scenario);
-    if (code != 0) {
+    int code = vary_scenario(vary, index, table->question, &row->scenario);
+    const struct question own = {.command = vary->command, .scenario = row->scenario};
+    row->required = *table->required;
+    row->required.sampled_count = row->required.worst_count = 0;
+    if (code != 0 || (code = required_parse(&row->required, &own, REQUIRED_WORST_CASES)) != 0) {
         return code;
     }
     table->engines[index] = ENGINE_HEAP;
     question_choose_engine(table->question, row->scenario, &table->engines[index], notes);
     *engine = *engine == ENGINE_HEAP ? table->engines[index] : *engine;
-    row->row.preferred = true; /* among equals, the policy stays as it is */
+    set_again(table, index);
+    row->counts_lag = vary_has_design(vary);
+    row->row.preferred = !vary_has_design(vary) || is_current_design(table, *row->scenario);
     row->row.settings = table->settings[index];
     for (uint32_t k = 0; k < vary->axis_count; k++) {
         table->settings[index][k] = vary_value(vary, index, k);
         row->row.preferred &= has_current_value(table, index, k);
+    }
+    if (vary_has_design(vary) && table->question->out != NULL) {
+        CAU_OWNED char *written = scenario_write_for_study(row->scenario, true);
+        strv_add(&table->question->designs, written);
     }
     return 0;
 }
@@ -85,7 +123,7 @@ static void add_current_values(struct vary_table *table)
         if (!is_given) {
             vary_add_current(vary, k, table->question->scenario);
         }
-        table->options[k] = vary->axes[k].option->name;
+        table->options[k] = vary->axes[k].name;
     }
 }
 
@@ -140,10 +178,10 @@ static void share_minimums(struct vary_table *table)
 int vary_table_init(struct vary_table *table, enum engine_id *engine, struct cau_text *notes)
 {
     struct vary *vary = table->vary;
-    int code = vary_expand(vary, table->question->scenario);
+    int code = vary_expand(vary, table->question);
     for (uint32_t i = 0; code == 0 && i < vary->row_count; i++) {
         code = init_row(table, i, engine, notes);
-        if (code == 0 && i + 1 == vary->combinations) {
+        if (code == 0 && table->advises && i + 1 == vary->combinations) {
             add_current_values(table);
             vary_add_held(vary, table->question->scenario);
         }
@@ -163,7 +201,15 @@ void vary_table_clear(struct vary_table *table)
     for (uint32_t i = 0; i < VARY_ROWS_MAX; i++) {
         sim_variant_done(&table->rows[i]);
         free(table->losses[i]);
+        free(table->worst_cases[i]);
+        if (table->overs[i] != NULL) {
+            sim_over_done(table->overs[i]);
+        }
+        free(table->overs[i]);
     }
+    strv_clear(&table->files);
+    free(table->caveats);
+    free(table->best_given);
     strv_clear(&table->names);
     strv_clear(&table->fields);
     free(table->lead);
@@ -174,10 +220,10 @@ bool vary_table_is_sampled(const struct vary_table *table)
     return table->rows[0].row.runs > 0;
 }
 
-/* ---- the answer ---- */
+/* ---- names ---- */
 
-static void append_held(struct cau_text *text, const struct vary_table *table, uint32_t row,
-                        const char *separator)
+void vary_append_held(struct cau_text *text, const struct vary_table *table, uint32_t row,
+                      const char *separator)
 {
     if (vary_holds_max_lost(table->vary, row)) {
         cau_text_printf(text, "%smax_lost_nodes=%u", separator,
@@ -185,198 +231,40 @@ static void append_held(struct cau_text *text, const struct vary_table *table, u
     }
 }
 
-/* Names a row by the values in which it differs from the choice, and the choice by all of them. */
-static void name_row(struct vary_table *table, uint32_t row)
+/* The table has the whole path, so the end of a long one will do elsewhere. */
+static const char *shorten_name(const struct sim_axis *axis)
+{
+    const char *name = axis->name;
+    while (strlen(name) > SHORT_NAME && strchr(name, '.') != NULL) {
+        name = strchr(name, '.') + 1;
+    }
+    return name;
+}
+
+struct strv vary_list_labels(const struct vary_table *table)
 {
     const struct vary *vary = table->vary;
-    CAU_TEXT(name);
-    for (uint32_t i = 0; i < vary->axis_count; i++) {
-        const char *value = vary_value(vary, row, i);
-        if (row == table->choice || vary->axis_count == 1 ||
-            !streq(value, vary_value(vary, table->choice, i))) {
-            cau_text_item(&name, " and ", "%s=%s", vary->axes[i].option->name, value);
+    struct strv labels = {0};
+    for (uint32_t row = 0; row < vary->row_count; row++) {
+        CAU_TEXT(label);
+        for (uint32_t i = 0; i < vary->axis_count; i++) {
+            const struct sim_axis *axis = &vary->axes[i];
+            cau_text_item(&label, ", ", "%s",
+                          streq(axis->name, SIM_AXIS_FILES) ? "" : shorten_name(axis));
+            cau_text_printf(&label, streq(axis->name, SIM_AXIS_FILES) ? "%s" : "=%s",
+                            vary_value(vary, row, i));
         }
+        vary_append_held(&label, table, row, ", ");
+        strv_add(&labels, label.data);
     }
-    append_held(&name, table, row, " and ");
-    strv_add(&table->names, name.data);
-    table->rows[row].row.name = table->names.list[row];
-}
-
-struct row_check {
-    struct vary_table *table;
-    uint32_t runs;
-    bool is_done[VARY_ROWS_MAX];
-    int rc;
-    char *why;
-};
-
-/* Checks the change to `scenario`, which is that of the row or a variant of it. It uses the seed of
- * a plain `caucus policy check`, so that both agree on a loss that is close to its threshold. */
-static bool find_loss(struct row_check *check, size_t row, const struct scenario *scenario,
-                      char **ret_loss)
-{
-    const struct vary_table *table = check->table;
-    const struct question *question = table->question;
-    struct sim_estimate_options options = {.scenario = scenario,
-                                           .engine = table->engines[row],
-                                           .seed = question->scenario->seed,
-                                           .runs = check->runs,
-                                           .jobs = question->jobs};
-    for (uint32_t i = 0; i < table->vary->row_count; i++) {
-        if (table->rows[i].row.preferred && table->engines[i] != ENGINE_HEAP) {
-            options.engine = table->engines[i];
-        }
-    }
-    if (check->rc == 0) {
-        check->rc =
-            tune_change_find_loss(&options, question->scenario, true, ret_loss, &check->why);
-    }
-    return check->rc == 0;
-}
-
-static bool check_row(void *ctx, size_t row)
-{
-    struct row_check *check = ctx;
-    struct vary_table *table = check->table;
-    if (!check->is_done[row]) {
-        check->is_done[row] = find_loss(check, row, table->rows[row].scenario, &table->losses[row]);
-        table->rows[row].row.loss = table->losses[row];
-    }
-    return check->is_done[row];
-}
-
-/* Appends the flag that avoids the rejection which the answer names, if that is only due to a
- * max_lost_nodes that has followed max_failed_nodes. */
-static void append_avoiding_flag(struct cau_text *text, struct row_check *check)
-{
-    const struct vary_table *table = check->table;
-    const struct choice_row *rejected = choice_find_rejected(&table->rule);
-    uint32_t max_lost = table->question->scenario->options.policy.max_lost_nodes, row = 0;
-    if (rejected == NULL || vary_has_option(table->vary, "max_lost_nodes") ||
-        vary_holds_max_lost(table->vary, table->choice)) {
-        return;
-    }
-    while (&table->rows[row].row != rejected) {
-        row++;
-    }
-    if (table->rows[row].scenario->options.policy.max_lost_nodes <= max_lost) {
-        return;
-    }
-    CAU_OWNED char *loss = NULL, *why = NULL, *written = scenario_write(table->rows[row].scenario);
-    CAU_OWNED char *setting = xasprintf("policy.max_lost_nodes=%u", max_lost);
-    const struct scenario_over over = {.settings = &(const char *){setting}, .setting_count = 1};
-    struct scenario *held = scenario_read(written, strlen(written), &over, &why);
-    if (held != NULL && find_loss(check, row, held, &loss) && loss == NULL) {
-        cau_text_printf(text,
-                        " %s is rejected only because it also raises max_lost_nodes; add "
-                        "--max-lost-nodes %u to avoid that.",
-                        rejected->name, max_lost);
-    }
-    scenario_free(held);
-}
-
-/* Chooses among the first `count` rows. */
-static void choose(struct vary_table *table, uint32_t count, struct row_check *check)
-{
-    enum sim_verdict best = SIM_FAIL;
-    table->rule = (struct choice){.rows = table->choice_rows,
-                                  .count = count,
-                                  .options = table->options,
-                                  .option_count = table->vary->axis_count};
-    for (uint32_t i = 0; i < count; i++) {
-        best = table->rows[i].assessment.verdict < best ? table->rows[i].assessment.verdict : best;
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        table->choice_rows[i] = &table->rows[i].row;
-        table->choice_rows[i]->dropped = false;
-        table->choice_rows[i]->excluded = table->rows[i].assessment.verdict != best;
-        choice_show_columns(&table->rule, table->choice_rows[i]);
-    }
-    table->choice = (uint32_t)choice_make_checked(&table->rule, check_row, check);
-    strv_clear(&table->names);
-    for (uint32_t i = 0; i < count; i++) {
-        name_row(table, i);
-    }
-}
-
-static void append_indifference(struct cau_text *text, const struct vary_table *table)
-{
-    const struct vary *vary = table->vary;
-    bool any_failure = false, sampled = vary_table_is_sampled(table);
-    for (uint32_t i = 0; i < vary->row_count; i++) {
-        any_failure |= table->rows[i].estimate.events[CAMPAIGN_NODE_FAILED].probability > 0;
-    }
-    cau_text_printf(text, "%s%s%s%s no difference here: ", vary->axes[0].option->name,
-                    vary->axis_count > 1 ? " and " : " makes",
-                    vary->axis_count > 1 ? vary->axes[1].option->name : "",
-                    vary->axis_count > 1 ? " make" : "");
-    cau_text_printf(text, "%sthe rows tie, because they differ by too little to show%s.",
-                    sampled && !any_failure && !sim_has_later_update(table->rows[0].scenario)
-                        ? "no node fails in any run, and "
-                        : "",
-                    sampled ? ", or by chance" : "");
-    const struct sim_variant *chosen = &table->rows[table->choice];
-    if (!choice_append_worst_case(text, &table->rule) && chosen->assessment.verdict == SIM_PASS) {
-        cau_text_printf(text, " Keep %s.", chosen->row.name);
-    }
-    if (sampled && any_failure && table->rows[0].estimate.runs < FEW_RUNS) {
-        cau_text_say(text, " More --runs may show a difference.");
-    }
-    if (sampled && !any_failure && table->question->over.assume == NULL) {
-        cau_text_say(text, " --assume typical adds example failure rates.");
-    }
-}
-
-static void append_answer(struct cau_text *text, const struct vary_table *table)
-{
-    const struct vary *vary = table->vary;
-    uint32_t eligible = 0;
-    for (uint32_t i = 0; i < vary->row_count; i++) {
-        eligible += !table->rows[i].row.excluded;
-    }
-    enum sim_verdict verdict = table->rows[table->choice].assessment.verdict;
-    const struct choice_row *rejected = choice_find_rejected(&table->rule);
-    bool has_better_verdict = false;
-    for (uint32_t i = 0; i < vary->row_count; i++) {
-        has_better_verdict |= table->rows[i].assessment.verdict < verdict;
-    }
-    if (has_better_verdict && rejected != NULL) {
-        cau_text_printf(
-            text,
-            "No change is recommended: the current policy does not meet the "
-            "requirements, and each row that does better costs safety elsewhere. " CHOICE_REJECTED,
-            rejected->name, rejected->loss);
-        return;
-    }
-    if (verdict != SIM_PASS) {
-        cau_text_printf(text, "No row meets the requirements%s. ",
-                        verdict == SIM_FAIL ? "" : " for certain");
-    }
-    if (choice_all_abort(&table->rule) && vary_table_is_sampled(table)) {
-        cau_text_say(text, "Most runs are aborted in every row. ");
-    }
-    if (choice_remaining(&table->rule) == vary->row_count) {
-        append_indifference(text, table);
-        return;
-    }
-    cau_text_say(text, verdict != SIM_PASS                        ? "Otherwise the best is "
-                       : table->rows[table->choice].row.preferred ? "Keep "
-                                                                  : "Choose ");
-    const char *reason = verdict != SIM_PASS ? "it fails no requirement"
-                         : eligible == 1     ? "only this meets the requirements"
-                                             : "it meets the requirements";
-    choice_append_explanation(text, &table->rule, eligible < vary->row_count ? reason : NULL);
-    choice_append_worst_case(text, &table->rule);
-    if (vary_table_is_sampled(table) && table->rows[0].estimate.runs < FEW_RUNS) {
-        cau_text_say(text, " More --runs may change the choice.");
-    }
+    return labels;
 }
 
 /* ---- the table ---- */
 
-/* Do the rows differ by more than the measure's threshold, or did it decide? A large difference
- * counts even if chance explains it, because too few runs do not make two figures equal. */
-static bool rows_differ(const struct choice *rule, size_t measure)
+/* A large difference counts even if chance explains it, because too few runs do not make two
+ * figures equal. */
+bool vary_rows_differ(const struct choice *rule, size_t measure)
 {
     struct choice_reason reasons[CHOICE_REASONS_MAX];
     bool differ = false;
@@ -388,6 +276,7 @@ static bool rows_differ(const struct choice *rule, size_t measure)
         for (size_t k = 0; k < rule->count; k++) {
             char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
             double a = row->figures[measure], b = rule->rows[k]->figures[measure];
+            differ |= rule->only_compares && measure <= MEASURE_SERVICE_LOST && a > 0 && b == 0;
             differ |= (!isfinite(a) || measure_matters((enum measure)measure, a - b, b)) &&
                       !streq(choice_format(rule, measure, a, one),
                              choice_format(rule, measure, b, other));
@@ -397,8 +286,7 @@ static bool rows_differ(const struct choice *rule, size_t measure)
     return differ;
 }
 
-/* malloc'd */
-static char *format_title(const struct vary_table *table, size_t measure)
+char *vary_format_title(const struct vary_table *table, size_t measure)
 {
     bool plain = measure == MEASURE_DURATION && !vary_table_is_sampled(table);
     return xasprintf("%s %s", measures[measure].title[0],
@@ -417,7 +305,7 @@ static void append_range(struct cau_text *text, const struct vary_table *table, 
     bool inverted = measures[measure].inverted;
     const char *from = choice_format(&table->rule, measure, inverted ? most : least, one);
     const char *to = choice_format(&table->rule, measure, inverted ? least : most, other);
-    CAU_OWNED char *title = format_title(table, measure);
+    CAU_OWNED char *title = vary_format_title(table, measure);
     cau_text_item(text, ", ", "%c%s (%s", tolower((unsigned char)*title), title + 1, from);
     cau_text_printf(text, streq(from, to) ? ")" : " to %s)", to);
 }
@@ -439,16 +327,36 @@ static void add_figure(struct output *out, const struct vary_table *table, uint3
     }
 }
 
+const struct vary_fault_harm vary_fault_harms[CHOICE_FAULT_HARMS] = {
+    [CHOICE_LOSES_WRITES] = {"lose writes", "FaultsThatLoseWrites"},
+    [CHOICE_ENDS_QUORUM] = {"lose quorum for good", "FaultsThatLoseQuorumForGood"},
+    [CHOICE_ENDS_SERVICE] = {"leave a service down", "FaultsThatLeaveServiceDown"},
+    [CHOICE_LOSES_QUORUM] = {"lose quorum", "FaultsThatLoseQuorum"}};
+
+/* A table without advice shows the worst cases too. That of `verify` shows little else. */
+static bool shows_faults(const struct vary_table *table, enum choice_fault_harm harm)
+{
+    bool shows = !vary_table_is_sampled(table) && harm == CHOICE_LOSES_QUORUM;
+    for (uint32_t i = 0; !table->advises && i < table->vary->row_count; i++) {
+        shows |= table->rows[i].row.worst.by_harm[harm] > 0;
+    }
+    return shows;
+}
+
 void vary_table_add(struct output *out, const struct vary_table *table, const size_t *shown,
                     size_t count, const bool *rows)
 {
     const struct vary *vary = table->vary;
     CAU_TEXT(titles);
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        cau_text_printf(&titles, "%s|", vary->axes[i].option->name);
+        cau_text_printf(&titles, "%s|", vary->axes[i].name);
+    }
+    for (enum choice_fault_harm harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
+        cau_text_printf(&titles, shows_faults(table, harm) ? "#Faults that %s|" : "",
+                        vary_fault_harms[harm].phrase);
     }
     for (uint32_t i = 0; i < count; i++) {
-        CAU_OWNED char *title = format_title(table, shown[i]);
+        CAU_OWNED char *title = vary_format_title(table, shown[i]);
         cau_text_printf(&titles, "#%s|", title);
     }
     cau_text_say(&titles, table->required->count > 0 ? "Required" : "");
@@ -459,10 +367,17 @@ void vary_table_add(struct output *out, const struct vary_table *table, const si
         }
         for (uint32_t i = 0; i < vary->axis_count; i++) {
             CAU_TEXT(held);
-            append_held(&held, table, row, ", ");
+            vary_append_held(&held, table, row, ", ");
             output_cell(out, "%s%s", vary_value(vary, row, i),
                         table->rows[row].row.preferred && i == 0 ? " (current)" : held.data)
-                ->chosen = row == table->choice && i == 0;
+                ->chosen = table->advises && row == table->choice && i == 0;
+        }
+        const struct choice_row *figures = &table->rows[row].row;
+        for (enum choice_fault_harm harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
+            if (shows_faults(table, harm)) {
+                output_cell(out, figures->worst.known ? "%" PRIu32 "/%" PRIu32 : "-",
+                            figures->worst.by_harm[harm], figures->worst.faults);
+            }
         }
         for (uint32_t i = 0; i < count; i++) {
             add_figure(out, table, row, shown[i]);
@@ -476,13 +391,19 @@ void vary_table_add(struct output *out, const struct vary_table *table, const si
 size_t vary_table_columns(const struct vary_table *table, size_t columns[CHOICE_CRITERIA],
                           struct cau_text *equal)
 {
+    if (!vary_table_is_sampled(table)) {
+        columns[0] = MEASURE_DOWNTIME;
+        columns[1] = MEASURE_DURATION;
+        return 2;
+    }
     size_t count = choice_columns(&table->rule, columns), different = 0;
     bool any_differs = false;
     for (size_t i = 0; i < count; i++) {
-        any_differs |= rows_differ(&table->rule, columns[i]);
+        any_differs |= vary_rows_differ(&table->rule, columns[i]);
     }
     for (size_t i = 0; i < count; i++) {
-        if (any_differs ? rows_differ(&table->rule, columns[i]) : i < TIE_COLUMNS) {
+        if (any_differs ? vary_rows_differ(&table->rule, columns[i])
+                        : i < (table->advises ? TIE_COLUMNS : 1)) {
             columns[different++] = columns[i];
         } else {
             append_range(equal, table, columns[i]);
@@ -502,64 +423,9 @@ static void add_measures(struct output *out, const struct vary_table *table)
     }
 }
 
-/* For max_failed_nodes: explains a side of the trade on which the rows do not differ. */
-static void add_free_sides(struct output *out, const struct vary_table *table)
+void vary_table_add_stops(struct output *out, const struct vary_table *table)
 {
-    if (!vary_has_option(table->vary, "max_failed_nodes") || !vary_table_is_sampled(table)) {
-        return;
-    }
-    const struct choice *rule = &table->rule;
-    bool harm_differs = false;
-    for (size_t i = 0; choice_is_harm(i); i++) {
-        harm_differs |= rows_differ(rule, i);
-    }
-    if (!rule->shown[MEASURE_HARMED] && !harm_differs) {
-        output_field(out, "Note",
-                     "A high max_failed_nodes costs nothing here, because no run has a bad update; "
-                     "see --assume, or the scenario's bad_updates.");
-    } else if (rule->shown[MEASURE_HARMED] && !rows_differ(rule, MEASURE_UNPATCHED) &&
-               !rows_differ(rule, MEASURE_ABORTED)) {
-        output_field(out, "Note",
-                     "A low max_failed_nodes costs next to nothing here, because nodes seldom fail "
-                     "unless the update is bad.");
-    }
-}
-
-/* Adds what each change gains, unless the first sentence has said so. */
-static void add_gains(struct output *out, const struct vary_table *table)
-{
-    struct choice_reason reasons[CHOICE_REASONS_MAX];
-    for (size_t i = choice_find_reasons(&table->rule, reasons); i-- > 0;) {
-        if (table->vary->axis_count == 1 && table->required->count == 0 &&
-            reasons[i].rival->preferred) {
-            return;
-        }
-    }
-    CAU_TEXT(gains);
-    choice_append_gains(&gains, &table->rule);
-    output_field(out, "Gain", "%s", gains.data);
-}
-
-/* Names each row by all of its values. */
-static struct strv list_labels(const struct vary_table *table)
-{
-    const struct vary *vary = table->vary;
-    struct strv labels = {0};
-    for (uint32_t row = 0; row < vary->row_count; row++) {
-        CAU_TEXT(label);
-        for (uint32_t i = 0; i < vary->axis_count; i++) {
-            cau_text_item(&label, ", ", "%s=%s", vary->axes[i].option->name,
-                          vary_value(vary, row, i));
-        }
-        append_held(&label, table, row, ", ");
-        strv_add(&labels, label.data);
-    }
-    return labels;
-}
-
-static void add_stops(struct output *out, const struct vary_table *table)
-{
-    STRV labels = list_labels(table);
+    STRV labels = vary_list_labels(table);
     CAU_TEXT(text);
     for (uint32_t row = 0; row < labels.count; row++) {
         stops_append_row(&text, labels.list[row], &table->rows[row].row.stops);
@@ -567,98 +433,46 @@ static void add_stops(struct output *out, const struct vary_table *table)
     output_field(out, "Stops", "%s", text.data);
 }
 
-static void add_chart(struct output *out, const struct vary_table *table)
+void vary_table_add_verdicts(struct output *out, const struct vary_table *table)
 {
-    STRV labels = list_labels(table);
-    tradeoff_output(out, &table->rule, labels.list, table->question->out, table->question->command);
-}
-
-/* Has the check rejected a value for which there is a row that keeps max_lost_nodes? */
-static bool needs_held_rows(const struct vary_table *table)
-{
-    const struct vary *vary = table->vary;
-    bool needed = false;
-    for (uint32_t row = vary->row_count - vary->held_count; row < vary->row_count; row++) {
-        needed |= table->rows[vary->rows[row][0]].row.dropped;
-    }
-    return needed;
-}
-
-/* If a row with a current value that was not given wins, the best of the given values is named too.
- */
-int vary_table_decide(struct vary_table *table, uint32_t runs)
-{
-    struct row_check check = {.table = table, .runs = runs};
-    CAU_TEXT(text);
-    struct vary *vary = table->vary;
-    CAU_TEXT(among_given);
-    choose(table, vary->row_count - vary->held_count, &check);
-    if (needs_held_rows(table)) {
-        choose(table, vary->row_count, &check);
-    } else {
-        vary->row_count -= vary->held_count;
-        vary->held_count = 0;
-    }
-    table->given_choice = table->choice;
-    if (table->choice >= vary->combinations) {
-        choose(table, vary->combinations, &check);
-        table->given_choice = table->choice;
-        if (choice_remaining(&table->rule) < vary->combinations &&
-            choice_find_rejected(&table->rule) == NULL) {
-            cau_text_say(&among_given, " Of the values given, the best is ");
-            choice_append_explanation(&among_given, &table->rule, NULL);
+    for (uint32_t row = 0; row < table->vary->row_count; row++) {
+        struct sim_requirements labeled = *table->required;
+        STRV texts = {0};
+        for (uint32_t i = 0; i < labeled.count; i++) {
+            strv_addf(&texts, "%s, %s", table->rows[row].row.name, labeled.texts[i]);
+            labeled.texts[i] = texts.list[i];
         }
-        choose(table, vary->row_count, &check);
+        required_output(out, &labeled, &table->rows[row].assessment);
     }
-    append_answer(&text, table);
-    append_avoiding_flag(&text, &check);
-    if (check.rc != 0) {
-        return cau_say_why(vary->command, check.why, CAU_EXIT_INTERNAL);
-    }
-    cau_text_say(&text, among_given.data);
-    table->lead = cau_text_take(&text);
-    return 0;
 }
 
-struct output *vary_table_output(struct vary_table *table)
+struct output *vary_table_begin(struct vary_table *table)
 {
     struct output *out = answer_begin(table->question);
-    const struct scenario *base = table->question->scenario;
-    CAU_TEXT(flags);
-    const struct sim_variant *chosen = &table->rows[table->choice];
     output_banner(out, OUTPUT_NEUTRAL, "%s", table->lead);
-    required_output(out, table->required, &chosen->assessment);
+    if (table->advises) {
+        required_output(out, table->required, &table->rows[table->choice].assessment);
+    } else {
+        vary_table_add_verdicts(out, table);
+    }
     add_measures(out, table);
-    vary_append_flags(&flags, table->vary, table->choice, table->question);
-    if (flags.size > 0) {
-        output_command(out, "Flags", flags.data);
-    }
-    add_gains(out, table);
-    add_stops(out, table);
-    output_record(out, &table->fields);
-    add_free_sides(out, table);
-    if (chosen->worst != CAU_NO_NODE) {
-        bool matters = base->captured || rows_differ(&table->rule, MEASURE_DOWNTIME);
-        output_select(out, matters ? OUTPUT_BOTH : OUTPUT_PAGE);
-        output_field(out, "Downtime", "In row *, the service that is down longest is %s%s.%s",
-                     vary_table_is_sampled(table) ? "usually " : "",
-                     chosen->scenario->services[chosen->worst].name,
-                     base->captured
-                         ? " The durations of operations that were never measured are estimates."
-                         : "");
-        output_select(out, OUTPUT_BOTH);
-    }
     return out;
+}
+
+static void add_chart(struct output *out, const struct vary_table *table)
+{
+    STRV labels = vary_list_labels(table);
+    tradeoff_output(out, &table->rule, labels.list, table->question->out, table->question->command);
 }
 
 /* ---- JSON ---- */
 
-static void put_options(struct json_writer *json, const char *key, const struct vary_table *table,
-                        uint32_t index)
+void vary_put_options(struct json_writer *json, const char *key, const struct vary_table *table,
+                      uint32_t index)
 {
     json_begin_object(json, key);
     for (uint32_t i = 0; i < table->vary->axis_count; i++) {
-        json_put_string(json, table->vary->axes[i].option->name, vary_value(table->vary, index, i));
+        json_put_string(json, table->vary->axes[i].name, vary_value(table->vary, index, i));
     }
     json_end(json);
 }
@@ -679,31 +493,13 @@ static void put_intervals(struct json_writer *json, const struct choice_row *row
     json_end(json);
 }
 
-static void put_decision(struct json_writer *json, const struct vary_table *table)
-{
-    struct choice_reason reasons[CHOICE_REASONS_MAX];
-    size_t count = choice_find_reasons(&table->rule, reasons);
-    json_begin_array(json, "DecidedBy");
-    for (size_t i = 0; i < count; i++) {
-        json_put_string(json, NULL, measures[reasons[i].criterion].key);
-    }
-    json_end(json);
-    json_begin_array(json, "Ties");
-    for (uint32_t i = 0; i < table->vary->row_count; i++) {
-        if (i != table->choice && choice_remains(&table->rows[i].row)) {
-            put_options(json, NULL, table, i);
-        }
-    }
-    json_end(json);
-}
-
-static void put_row(struct json_writer *json, const char *key, const struct vary_table *table,
-                    uint32_t index)
+void vary_put_row(struct json_writer *json, const char *key, const struct vary_table *table,
+                  uint32_t index)
 {
     const struct sim_variant *row = &table->rows[index];
     CAU_TEXT(flags);
     json_begin_object(json, key);
-    put_options(json, "Options", table, index);
+    vary_put_options(json, "Options", table, index);
     vary_append_flags(&flags, table->vary, index, table->question);
     json_put_string(json, "Flags", flags.size > 0 ? flags.data : "");
     json_put_string(json, "RejectedByCheck", row->row.loss);
@@ -713,12 +509,15 @@ static void put_row(struct json_writer *json, const char *key, const struct vary
     put_intervals(json, &row->row);
     stops_put_json(json, &row->row.stops);
     json_put_string(json, "Verdict", sim_verdict_words[row->assessment.verdict]);
-    required_put_json(json, table->required, &row->assessment, &row->estimate);
+    required_put_json(json, &row->required, &row->assessment, &row->estimate);
     if (row->row.worst.known) {
         json_begin_object(json, "WorstCase");
-        json_put_uint(json, "FaultsThatLoseQuorum", row->row.worst.quorum_lost);
-        json_put_uint(json, "FaultsThatLeaveServiceDown", row->row.worst.service_lost);
+        json_put_uint(json, "Faults", row->row.worst.faults);
+        for (enum choice_fault_harm harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
+            json_put_uint(json, vary_fault_harms[harm].key, row->row.worst.by_harm[harm]);
+        }
         json_put_raw(json, "DowntimeSeconds", "%.10g", row->row.worst.downtime / RESULT_SECOND);
+        json_put_string(json, "Text", table->worst_cases[index]);
         json_end(json);
     }
     json_end(json);
@@ -728,7 +527,7 @@ int vary_table_answer(const struct vary_table *table, struct output *out, struct
 {
     size_t shown[CHOICE_CRITERIA];
     output_record(out, NULL);
-    if (table->question->out != NULL) {
+    if (table->question->out != NULL && vary_table_is_sampled(table)) {
         add_chart(out, table);
     }
     output_select(out, OUTPUT_PAGE);
@@ -743,21 +542,14 @@ int vary_table_answer(const struct vary_table *table, struct output *out, struct
                      "update causes.");
     }
     const struct vary *vary = table->vary;
-    json_put_uint(json, "Choice", table->given_choice);
-    json_put_bool(json, "KeepCurrent", table->rows[table->choice].row.preferred);
-    put_decision(json, table);
-    if (table->has_strength) {
-        choice_put_strength(json, &table->rule, table->strengths);
-    }
     json_begin_array(json, "Rows");
     for (uint32_t i = 0; i < vary->combinations; i++) {
-        put_row(json, NULL, table, i);
+        vary_put_row(json, NULL, table, i);
     }
     json_end(json);
-    put_row(json, "Recommended", table, table->choice);
     for (uint32_t i = 0; i < vary->row_count; i++) {
         if (table->rows[i].row.preferred) {
-            put_row(json, "Current", table, i);
+            vary_put_row(json, "Current", table, i);
             break;
         }
     }

@@ -1,4 +1,4 @@
-/* The answer to --vary: which row to choose and why, and a table of all. */
+/* The rows of --vary, as a table and as JSON. advice.h and contrast.h put them into words. */
 #ifndef SIM_CMD_VARY_TABLE_H
 #define SIM_CMD_VARY_TABLE_H
 
@@ -8,8 +8,9 @@
 #include "sim/study/stats/explain.h"
 
 struct vary_table {
-    const struct question *question;
+    struct question *question;
     struct vary *vary;
+    bool advises; /* see advice.h; otherwise `choice` is a row with the best verdict */
     struct sim_variant rows[VARY_ROWS_MAX];
     const struct sim_requirements *required;
     struct choice_row *choice_rows[VARY_ROWS_MAX];
@@ -21,7 +22,11 @@ struct vary_table {
     uint32_t given_choice; /* the same, or the best other row if that is an added one */
     char *lead;            /* the answer in words */
     struct strv fields;    /* those that the command has added, as output_record stores them */
-    char *losses[VARY_ROWS_MAX]; /* what the `loss` of each row points to */
+    char *losses[VARY_ROWS_MAX];           /* what the `loss` of each row points to */
+    char *caveats, *best_given;            /* the fields "Rejected" and "Given" */
+    char *worst_cases[VARY_ROWS_MAX];      /* a line for each, or NULL */
+    struct sim_over *overs[VARY_ROWS_MAX]; /* what the `again` of each row points to, */
+    struct strv files;                     /* and these */
     bool has_strength;
     struct choice_strength strengths[SIM_RATE_SCALES];
 };
@@ -31,13 +36,38 @@ struct vary_table {
 int vary_table_init(struct vary_table *table, enum engine_id *engine, struct cau_text *notes);
 void vary_table_clear(struct vary_table *table);
 
-/* Chooses one of the rows, which have their figures, and passes it through `policy check`. That
- * uses the seed and jobs of the question, and `runs` of --runs, or 0. Returns 0, or an exit code
- * after a message. */
-int vary_table_decide(struct vary_table *table, uint32_t runs);
+/* Names each row by all of its values. */
+struct strv vary_list_labels(const struct vary_table *table);
 
-/* Starts an output with the answer. */
-struct output *vary_table_output(struct vary_table *table);
+/* Appends the separator and "max_lost_nodes=N" if the row holds that option. */
+void vary_append_held(struct cau_text *text, const struct vary_table *table, uint32_t row,
+                      const char *separator);
+
+/* Starts an output with the lead, the verdicts and the table. */
+struct output *vary_table_begin(struct vary_table *table);
+
+/* Adds the verdicts of all rows. */
+void vary_table_add_verdicts(struct output *out, const struct vary_table *table);
+
+/* Adds why the runs of each row are aborted. */
+void vary_table_add_stops(struct output *out, const struct vary_table *table);
+
+/* Do the rows differ by more than the measure's threshold, or did it decide? */
+bool vary_rows_differ(const struct choice *rule, size_t measure);
+
+/* The title of a measure's column; malloc'd. */
+char *vary_format_title(const struct vary_table *table, size_t measure);
+
+/* "Faults that ...", and the key in JSON. */
+extern const struct vary_fault_harm {
+    const char *phrase, *key;
+} vary_fault_harms[CHOICE_FAULT_HARMS];
+
+/* Write a row's values, and the whole row. */
+void vary_put_options(struct json_writer *json, const char *key, const struct vary_table *table,
+                      uint32_t index);
+void vary_put_row(struct json_writer *json, const char *key, const struct vary_table *table,
+                  uint32_t index);
 
 /* Are the rows samples of runs? Otherwise they are the worst cases of `verify`. */
 bool vary_table_is_sampled(const struct vary_table *table);

@@ -7,39 +7,68 @@
 bool vary_has_option(const struct vary *vary, const char *name)
 {
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        if (streq(vary->axes[i].option->name, name)) {
+        if (streq(vary->axes[i].name, name)) {
             return true;
         }
     }
     return false;
 }
 
+bool vary_has_design(const struct vary *vary)
+{
+    return (vary->axis_count > 0 && vary->axes[0].option == NULL) ||
+           (vary->axis_count > 1 && vary->axes[1].option == NULL);
+}
+
 int vary_add(void *into, const struct cau_flag *flag, const char *text)
 {
     struct vary *vary = (struct vary *)(void *)((char *)into + flag->offset);
-    struct sim_axis axis;
+    struct question *question = into;
+    CAU_AT_END(sim_axis_clear) struct sim_axis axis;
     CAU_OWNED char *why = sim_axis_parse(&axis, text);
     if (why != NULL) {
         return cau_usage_error(vary->command, "--vary: %s", why);
     }
-    if (vary_has_option(vary, axis.option->name)) {
+    if (vary_has_option(vary, axis.name)) {
         return cau_usage_error(vary->command,
-                               "--vary: %s is given twice; list its values with commas",
-                               axis.option->name);
+                               "--vary: %s is given twice; list its values with commas", axis.name);
     }
     if (vary->axis_count == VARY_OPTIONS_MAX) {
         return cau_usage_error(vary->command,
                                "--vary: at most two options; `caucus campaign` compares more");
     }
+    if (streq(axis.name, SIM_AXIS_FILES) && question->subject == NULL) {
+        size_t size = strcspn(axis.text, strchr(axis.text, ';') != NULL ? ";" : ",");
+        question->subject = vary->first_file = xstrndup(axis.text, size);
+    }
     vary->axes[vary->axis_count++] = axis;
+    axis = (struct sim_axis){0};
     return 0;
 }
 
-int vary_expand(struct vary *vary, const struct scenario *scenario)
+/* The subject is one of the designs, whether it is listed or not. Returns as sim_axis_expand. */
+static char *add_subject(struct sim_axis *axis, const struct question *question)
 {
+    if (!strv_contains(&axis->values, question->subject)) {
+        strv_add(&axis->values, question->subject);
+        char **list = axis->values.list, *subject = list[axis->values.count - 1];
+        memmove(list + 1, list, (axis->values.count - 1) * sizeof *list);
+        list[0] = subject;
+    }
+    return axis->values.count > 1
+               ? NULL
+               : xasprintf("%s=%s: at least two files are needed", axis->name, axis->text);
+}
+
+int vary_expand(struct vary *vary, const struct question *question)
+{
+    const struct scenario *scenario = question->scenario;
     vary->row_count = 1;
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         CAU_OWNED char *why = sim_axis_expand(&vary->axes[i], scenario);
+        if (why == NULL && streq(vary->axes[i].name, SIM_AXIS_FILES)) {
+            why = add_subject(&vary->axes[i], question);
+        }
         if (why != NULL) {
             return cau_usage_error(vary->command, "--vary: %s", why);
         }
@@ -91,7 +120,7 @@ static bool is_given(const struct vary *vary, uint32_t row, uint32_t axis)
 static bool row_sets(const struct vary *vary, uint32_t row, const char *name)
 {
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        if (streq(vary->axes[i].option->name, name)) {
+        if (streq(vary->axes[i].name, name)) {
             return is_given(vary, row, i);
         }
     }
@@ -103,30 +132,71 @@ const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis)
     return vary->shown[axis].list[vary->rows[row][axis]];
 }
 
+/* Lists what a row sets, and returns its file, or NULL. */
+static const char *list_settings(const struct vary *vary, uint32_t row, const struct scenario *base,
+                                 struct strv *ret)
+{
+    const char *file = NULL;
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        const struct sim_axis *axis = &vary->axes[i];
+        if (streq(axis->name, SIM_AXIS_FILES)) {
+            file = axis->values.list[vary->rows[row][i]];
+        } else if (is_given(vary, row, i)) {
+            strv_addf(ret, "%s%s=%s", axis->option != NULL ? "policy." : "", axis->name,
+                      axis->values.list[vary->rows[row][i]]);
+        }
+    }
+    if (vary_holds_max_lost(vary, row)) {
+        strv_addf(ret, "policy.max_lost_nodes=%u", base->options.policy.max_lost_nodes);
+    }
+    if (vary_has_design(vary)) {
+        strv_add(ret, "draws_by_name=true");
+    }
+    return file;
+}
+
 static struct scenario *read_row(const struct vary *vary, uint32_t row, const struct scenario *base,
                                  char **reterr_why)
 {
     CAU_OWNED char *text = scenario_write_for_study(base, false);
     STRV settings = {0};
-    for (uint32_t i = 0; i < vary->axis_count; i++) {
-        if (is_given(vary, row, i)) {
-            strv_addf(&settings, "policy.%s=%s", vary->axes[i].option->name,
-                      vary->axes[i].values.list[vary->rows[row][i]]);
-        }
-    }
-    if (vary_holds_max_lost(vary, row)) {
-        strv_addf(&settings, "policy.max_lost_nodes=%u", base->options.policy.max_lost_nodes);
-    }
+    list_settings(vary, row, base, &settings);
     const struct scenario_over over = {.settings = (const char *const *)settings.list,
                                        .setting_count = settings.count};
     return scenario_read(text, strlen(text), &over, reterr_why);
 }
 
-int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *base,
+const char *vary_inputs(const struct vary *vary, uint32_t row, const struct question *question,
+                        struct sim_over *ret)
+{
+    STRV settings = {0};
+    const char *file = list_settings(vary, row, question->scenario, &settings);
+    *ret = question->over;
+    ret->count = 0;
+    for (size_t i = 0; i < question->over.count; i++) {
+        const struct cau_option *option = sim_over_option_of(question->over.settings[i]);
+        if (option == NULL || !row_sets(vary, row, option->name)) {
+            sim_over_set(ret, NULL, question->over.settings[i]);
+        }
+    }
+    for (uint32_t i = 0; i < settings.count; i++) {
+        sim_over_set(ret, NULL, settings.list[i]);
+    }
+    return file != NULL ? file : question->subject;
+}
+
+/* A path refers to the file as it is written, and the assumed rates depend on the design. So a
+ * design is read from its file, as `caucus simulate` would. A captured cluster has none. */
+int vary_scenario(const struct vary *vary, uint32_t row, const struct question *question,
                   struct scenario **ret)
 {
+    CAU_AT_END(sim_over_done) struct sim_over over;
     CAU_OWNED char *why = NULL;
-    *ret = read_row(vary, row, base, &why);
+    const char *file = vary_inputs(vary, row, question, &over);
+    if (vary_has_design(vary) && (!streq(file, question->subject) || question_has_file(question))) {
+        return question_read_file(question, file, &over, ret);
+    }
+    *ret = read_row(vary, row, question->scenario, &why);
     return *ret != NULL ? 0 : cau_usage_error(vary->command, "--vary: %s", why);
 }
 
@@ -198,7 +268,7 @@ void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t 
         }
     }
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        if (is_given(vary, row, i)) {
+        if (is_given(vary, row, i) && vary->axes[i].option != NULL) {
             append_flag(text, vary->axes[i].option, vary_value(vary, row, i));
         }
     }
@@ -214,4 +284,5 @@ void vary_done(struct vary *vary)
         sim_axis_clear(&vary->axes[i]);
         strv_clear(&vary->shown[i]);
     }
+    free(vary->first_file);
 }

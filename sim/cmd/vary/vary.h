@@ -1,4 +1,5 @@
-/* The flag --vary OPTION=VALUES: one or two options, and a row for each combination of values. */
+/* The flag --vary NAME=VALUES: one or two options or parts of the design, and a row for each
+ * combination of values. */
 #ifndef SIM_CMD_VARY_H
 #define SIM_CMD_VARY_H
 
@@ -11,6 +12,7 @@
 
 struct vary {
     const char *command; /* for messages */
+    char *first_file;    /* of SIM_AXIS_FILES, which is the subject unless another is given */
     struct sim_axis axes[VARY_OPTIONS_MAX];
     struct strv shown[VARY_OPTIONS_MAX]; /* their values without secrets */
     uint32_t axis_count, row_count;
@@ -25,19 +27,30 @@ struct vary {
 
 /* `at` is the offset of the struct vary in what the flags are read into. */
 #define VARY_FLAG(at)                                                                              \
-    {                                                                                              \
-        "--vary", "OPTION=VALUES...",                                                              \
-            "compare values of an option. " VARY_VALUES_HELP                                       \
-            ". Give the flag twice to compare every combination of two options",                   \
-            CAU_FLAG_CALL, .take = vary_add, .offset = (at)                                        \
-    }
+    {"--vary",                                                                                     \
+     "NAME=VALUES...",                                                                             \
+     "compare values of an option, of a key of the scenario, as in "                               \
+     "cluster.patroni.synchronous_mode=off,on, or whole files, as in "                             \
+     "scenario=two.json,three.json. " VARY_VALUES_HELP                                             \
+     ". Give the flag twice to compare every combination",                                         \
+     CAU_FLAG_CALL,                                                                                \
+     .take = vary_add,                                                                             \
+     .offset = (at)}
 int vary_add(void *into, const struct cau_flag *flag, const char *text);
 
+/* Does it vary the cluster, and not only the policy? */
+bool vary_has_design(const struct vary *vary);
+
 /* The following two return 0, or an exit code after a message. */
-int vary_expand(struct vary *vary, const struct scenario *scenario);
-/* The scenario of a row. Options that are not varied keep the values that they have in `base`. */
-int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *base,
+int vary_expand(struct vary *vary, const struct question *question);
+/* The scenario of a row. What is not varied stays as in the question. */
+int vary_scenario(const struct vary *vary, uint32_t row, const struct question *question,
                   struct scenario **ret);
+
+/* Returns the file from which a row is read, and fills `ret` with what the command line and the row
+ * set in it. sim_over_done is due. */
+const char *vary_inputs(const struct vary *vary, uint32_t row, const struct question *question,
+                        struct sim_over *ret);
 
 /* Adds the value that an option has in `base`, and a row for each valid combination with it. */
 void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *base);

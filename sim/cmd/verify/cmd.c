@@ -40,7 +40,7 @@ static int parse_subject(void *into, const char *word)
     if (request->merged.count > 0) {
         return add_merged(into, NULL, word);
     }
-    if (request->question.subject != NULL) {
+    if (request->question.subject != request->vary.first_file) { /* that is a default, or NULL */
         return cau_usage_error(COMMAND, "%s: only one scenario or cluster can be given", word);
     }
     request->question.subject = word;
@@ -380,7 +380,7 @@ static int verify(struct request *request, const struct scenario *scenario)
     }
     CAU_AT_END(vary_table_clear)
     struct vary_table table = {
-        .question = question, .vary = &request->vary, .required = &request->required};
+        .question = &request->question, .vary = &request->vary, .required = &request->required};
     code = question_create_out(question, NULL);
     code = code != 0 ? code
                      : verify_compare_values(&table, &search, &options, sample_options(request));
@@ -453,9 +453,8 @@ static const struct cau_command command = {
         "timings, and then with a sample of pairs of faults. It prints the worst cases, what the "
         "same faults would do without a run, "
         "and what was covered. Failure rates, and so --assume, count only for P(...). With --vary, "
-        "it compares values of an "
-        "option by their worst cases instead, and recommends one.\n\n" QUESTION_SUBJECT_HELP
-        " `caucus help faults` lists the faults.",
+        "it shows the worst cases of several policies or designs side by side, and gives no "
+        "advice.\n\n" QUESTION_SUBJECT_HELP " `caucus help faults` lists the faults.",
     .background = QUESTION_CLUSTER_HELP
     " With --out, the captured scenario is saved as " VERIFY_CAPTURED_FILE
     ".\n\n`caucus verify report` writes index.html again from the files in DIR.",
@@ -463,10 +462,10 @@ static const struct cau_command command = {
     .common = "--require --out --details --faults --vary --profile",
     .print_more = print_more,
     .notes = QUESTION_OPTIONS_HELP,
-    .exit_codes =
-        "0 all requirements are met; 1 a requirement fails or is inconclusive; 64 usage error; 65 "
-        "invalid scenario, profile, directory or part; 69 cluster unreachable; 70 a bug "
-        "in Caucus was found.",
+    .exit_codes = "0 all requirements are met (with --vary: in any row); 1 a requirement fails or "
+                  "is inconclusive; 64 usage error; 65 "
+                  "invalid scenario, profile, directory or part; 69 cluster unreachable; 70 a bug "
+                  "in Caucus was found.",
     .word = parse_subject,
     .option = sim_over_option,
     .run = execute,

@@ -18,6 +18,7 @@ struct block {
 struct collector {
     struct sim_estimate_options options;
     struct block *block;
+    bool counts_lag;
     uint32_t index; /* of the variant */
     int64_t *down;  /* by service: in the runs in which it was the worst */
 };
@@ -35,6 +36,9 @@ static void collect(void *ctx, uint32_t index, const struct sim_run_figures *fig
     for (enum measure i = 0; i < MEASURES; i++) {
         run->values[i] = (float)measure_of(i, result);
     }
+    if (collector->counts_lag) {
+        run->values[MEASURE_WRITES_LOST] = (float)result->of[RESULT_WRITES_LOST];
+    }
     if (index < collector->options.runs && result->of[RESULT_SERVICES_LOST] == 0) {
         collector->down[result->worst_service] += result->of[RESULT_WORST_DOWN];
     }
@@ -47,12 +51,13 @@ static int run_block(struct sim_variant *variants, const struct collector *colle
 {
     for (uint32_t i = 0; i < block->width; i++) {
         struct sim_variant *variant = &variants[i];
-        int rc = sim_estimate_add(&variant->estimate, &collectors[i].options, block->first,
-                                  block->end, reterr_why);
+        uint32_t end = MAX(block->first, MIN(block->end, variant->estimate.strata.total));
+        int rc = sim_estimate_add(&variant->estimate, &collectors[i].options, block->first, end,
+                                  reterr_why);
         if (rc != 0) {
             return rc;
         }
-        for (uint32_t run = block->first; run < block->end; run++) {
+        for (uint32_t run = block->first; run < end; run++) {
             choice_sums_add(variant->row.sums, sim_strata_of(&variant->estimate.strata, run),
                             block_at(block, run));
         }
@@ -80,8 +85,7 @@ static void summarize(struct sim_variant *variant, const int64_t *down)
     }
 }
 
-static int finish(struct sim_variant *variant, const struct collector *collector,
-                  const struct sim_requirements *required, char **reterr_why)
+static int finish(struct sim_variant *variant, const struct collector *collector, char **reterr_why)
 {
     struct sim_estimate_options options = collector->options;
     options.each = NULL;
@@ -92,31 +96,43 @@ static int finish(struct sim_variant *variant, const struct collector *collector
     summarize(variant, collector->down);
     rc = sim_assess_sample(&variant->assessment, &options, &variant->estimate, reterr_why);
     return rc != 0 ? rc
-                   : sim_assess_worst(&variant->assessment, &options, required, false, reterr_why);
+                   : sim_assess_worst(&variant->assessment, &options, &variant->required, false,
+                                      reterr_why);
+}
+
+struct sim_estimate_options sim_variant_options(const struct sim_variant *variant,
+                                                struct sim_estimate_options options)
+{
+    options.scenario = variant->scenario;
+    options.at_higher_rates = variant->at_higher_rates;
+    options.requirements = variant->required.sampled;
+    options.requirement_count = variant->required.sampled_count;
+    options.again = variant->again;
+    return options;
 }
 
 int sim_variants_run(struct sim_variant *variants, const enum engine_id *engines, uint32_t count,
-                     struct sim_estimate_options options, const struct sim_requirements *required,
-                     char **reterr_why)
+                     struct sim_estimate_options options, char **reterr_why)
 {
     CAU_OWNED struct collector *collectors = xcalloc(count, sizeof *collectors);
     struct block block = {.width = count};
+    uint32_t total = 0;
     options.least_share = MEASURE_DURATION_QUANTILE;
     options.each = collect;
     for (uint32_t i = 0; i < count; i++) {
-        options.scenario = variants[i].scenario;
-        options.at_higher_rates = variants[i].at_higher_rates;
+        options = sim_variant_options(&variants[i], options);
         options.engine = engines[i];
         options.ctx = &collectors[i];
-        collectors[i] = (struct collector){
-            options, &block, i, xcalloc(options.scenario->service_count + 1, sizeof(int64_t))};
+        collectors[i] =
+            (struct collector){options, &block, variants[i].counts_lag, i,
+                               xcalloc(options.scenario->service_count + 1, sizeof(int64_t))};
         sim_estimate_begin(&variants[i].estimate, &options);
         if (options.at_higher_rates != NULL) {
             sim_strata_reweight(&variants[i].estimate.strata, variants[i].bad_weight);
         }
         variants[i].row.sums = choice_sums_new(i);
+        total = MAX(total, variants[i].estimate.strata.total);
     }
-    uint32_t total = variants[0].estimate.strata.total; /* no policy changes the strata */
     block.runs = xcalloc((size_t)MIN(total, SIM_BLOCK_RUNS) * count, sizeof *block.runs);
     int rc = 0;
     for (; rc == 0 && block.first < total; block.first = block.end) {
@@ -125,7 +141,7 @@ int sim_variants_run(struct sim_variant *variants, const enum engine_id *engines
     }
     free(block.runs);
     for (uint32_t i = 0; i < count; i++) {
-        rc = rc != 0 ? rc : finish(&variants[i], &collectors[i], required, reterr_why);
+        rc = rc != 0 ? rc : finish(&variants[i], &collectors[i], reterr_why);
         free(collectors[i].down);
     }
     return rc;
@@ -133,36 +149,38 @@ int sim_variants_run(struct sim_variant *variants, const enum engine_id *engines
 
 struct choice_worst sim_worst_of(const struct verify_costs *costs)
 {
-    struct choice_worst worst = {.known = true};
+    struct choice_worst worst = {.known = true, .faults = costs->count};
     for (uint32_t i = 0; i < costs->count; i++) {
-        worst.quorum_lost += costs->list[i].quorum_lost;
-        worst.service_lost += costs->list[i].service_lost;
+        worst.by_harm[CHOICE_LOSES_WRITES] += costs->list[i].writes_lost;
+        worst.by_harm[CHOICE_ENDS_QUORUM] += costs->list[i].quorum_stays_lost;
+        worst.by_harm[CHOICE_ENDS_SERVICE] += costs->list[i].service_lost;
+        worst.by_harm[CHOICE_LOSES_QUORUM] += costs->list[i].quorum_lost;
         worst.downtime = fmax(worst.downtime, (double)costs->list[i].down / 1e6);
     }
     return worst;
 }
 
 int sim_variant_search(struct sim_variant *variant, const struct sim_estimate_options *options,
-                       char **reterr_why)
+                       struct verify_worst *ret, char **reterr_why)
 {
     struct verify_costs costs;
-    struct verify_timings timings;
+    CAU_AT_END(verify_worst_done) struct verify_worst own = {0};
+    struct verify_timings *timings = ret != NULL ? &ret->timings : &own.timings;
     struct verify_space_options space = sim_quick_search(variant->scenario, options->seed);
     const struct verify_search search = {
         .faults = 1, .jobs = options->jobs, .ctx = &costs, .report = verify_costs_add};
     if (!variant->estimate.took_node_out) {
         return 0;
     }
-    space.costs_only = true;
-    if (!verify_timings_init(&timings, variant->scenario, &space, &search, reterr_why)) {
+    space.costs_only = ret == NULL;
+    if (!verify_timings_init(timings, variant->scenario, &space, &search, reterr_why)) {
         return -1;
     }
-    verify_costs_init(&costs, &timings.search.space->catalog);
-    int rc = verify_timings_run(&timings, reterr_why);
+    verify_costs_init(&costs, &timings->search.space->catalog);
+    int rc = verify_timings_run(timings, reterr_why);
     variant->row.worst = sim_worst_of(&costs);
     free(costs.list);
-    verify_timings_done(&timings);
-    return rc;
+    return rc != 0 || ret == NULL ? rc : verify_worst_conclude(ret, options->subject, reterr_why);
 }
 
 void sim_variant_done(struct sim_variant *variant)

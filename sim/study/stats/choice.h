@@ -17,11 +17,20 @@
  */
 enum { CHOICE_VIOLATIONS = MEASURES, CHOICE_RISK, CHOICE_CRITERIA };
 
+/* What a single fault can do, the gravest first. */
+enum choice_fault_harm {
+    CHOICE_LOSES_WRITES,
+    CHOICE_ENDS_QUORUM, /* it is still lost at the end */
+    CHOICE_ENDS_SERVICE,
+    CHOICE_LOSES_QUORUM,
+    CHOICE_FAULT_HARMS
+};
+
 /* The harm that averages hide, over all single faults of a search or all runs of a campaign. */
 struct choice_worst {
     bool known;
-    uint32_t quorum_lost, service_lost; /* numbers of faults; 0 in a campaign */
-    double downtime;                    /* the longest of a service that comes back, ms */
+    uint32_t faults, by_harm[CHOICE_FAULT_HARMS]; /* numbers of faults; 0 in a campaign */
+    double downtime;                              /* the longest of a service that comes back, ms */
 };
 
 /* Takes the place of a row's values if all rows have the same runs, and get them in step. Its size
@@ -74,6 +83,7 @@ struct choice {
     bool shown[CHOICE_CRITERIA];    /* the criteria that have a column; no other one decides */
     double errors[CHOICE_CRITERIA]; /* the largest in each column, which limits its digits */
     const char *objective;          /* `tune` only: it has minimized this figure of the duration */
+    bool only_compares;             /* the rows' `best` is their reference, and no advice */
     struct measure_info risk;       /* describes CHOICE_RISK */
 };
 
@@ -116,7 +126,8 @@ struct stats_interval choice_interval(const struct choice_row *row, enum measure
                                       double confidence);
 
 /* The difference of the means, a - b, from paired runs: the nth run of a stratum in `a` and in `b`.
- * The strata of both rows must have the same weights, case by case. */
+ * Rows with `sums` whose strata differ count as independent. Other rows must have the same weights,
+ * case by case. */
 struct stats_interval choice_difference(const struct choice_row *a, const struct choice_row *b,
                                         size_t criterion, double confidence);
 

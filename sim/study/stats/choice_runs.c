@@ -99,12 +99,29 @@ void choice_sums_add(struct choice_sums *sums, uint8_t stratum, const struct cho
     }
 }
 
+static bool have_same_strata(const struct stats_strata *a, const struct stats_strata *b)
+{
+    bool same = true;
+    for (size_t k = 0; k < STATS_STRATA_MAX; k++) {
+        same &= a->sizes[k] == b->sizes[k] && a->weights[k] == b->weights[k];
+    }
+    return same;
+}
+
 static struct stats_estimate summed_difference(const struct choice_row *a,
                                                const struct choice_row *b, size_t criterion)
 {
     bool swapped = a->sums->index < b->sums->index;
     const struct choice_sums *later = (swapped ? b : a)->sums, *earlier = (swapped ? a : b)->sums;
     struct stats_sums sums = {0};
+    if (!have_same_strata(a->strata, b->strata)) {
+        struct stats_estimate of_a = estimate_mean(a, criterion),
+                              of_b = estimate_mean(b, criterion);
+        double scale = criterion == MEASURE_HARMED ? fmax(of_a.share, of_b.share) : 1;
+        of_a.mean = a->means[criterion] - b->means[criterion];
+        of_a.error = scale * hypot(of_a.error, of_b.error);
+        return of_a;
+    }
     for (size_t k = 0; k < STATS_STRATA_MAX; k++) {
         const struct choice_differences *differences = &later->differences[earlier->index][k];
         double count = sums.sizes[k] = a->strata->sizes[k], sum = differences->sums[criterion];

@@ -18,9 +18,9 @@ bool choice_quotes_means(const struct choice_row *better, const struct choice_ro
            !(isfinite(gap) && measure_matters(MEASURE_DURATION, gap, better->figures[criterion]));
 }
 
-/* Appends " (2.5 % against 6 %)". Paired runs can show a difference that is smaller than the last
- * known digit of either figure; then that difference is given. */
-static void append_figures(struct cau_text *text, const struct choice *choice,
+/* Paired runs can show a difference that is smaller than the last known digit of either figure;
+ * then that difference is given. */
+void choice_append_figures(struct cau_text *text, const struct choice *choice,
                            const struct choice_row *better, const struct choice_row *worse,
                            size_t c)
 {
@@ -98,17 +98,14 @@ size_t choice_find_reasons(const struct choice *choice,
     return count;
 }
 
-/* A reason of the caller's takes the place of the first one. */
-static void append_reasons(struct cau_text *text, const struct choice *choice, bool has_own)
+static void append_reason(struct cau_text *text, const struct choice *choice)
 {
     struct choice_reason reasons[CHOICE_REASONS_MAX];
-    size_t count = choice_find_reasons(choice, reasons);
-    for (size_t i = has_own && count > 1; i < count; i++) {
-        const struct choice_reason *reason = &reasons[i];
-        cau_text_printf(text, "%s%s than ", has_own || i > 0 ? ", and " : ": ",
-                        choice_info(choice, reason->criterion)->better);
-        cau_text_printf(text, reason->rival->preferred ? "now" : "with %s", reason->rival->name);
-        append_figures(text, choice, choice->rows[0]->best, reason->rival, reason->criterion);
+    if (choice_find_reasons(choice, reasons) > 0) {
+        const struct choice_row *rival = reasons->rival;
+        cau_text_printf(text, ": %s than ", choice_info(choice, reasons->criterion)->better);
+        cau_text_printf(text, rival->preferred ? "now" : "with %s", rival->name);
+        choice_append_figures(text, choice, rival->best, rival, reasons->criterion);
     }
 }
 
@@ -136,8 +133,7 @@ static bool is_alternative(const struct choice *choice, const struct choice_row 
            (choice_is_harm(c) || !choice_is_worse(choice, row, row->best, MEASURE_ABORTED));
 }
 
-/* Appends the first criteria in which another row is better than the choice. */
-static void append_price(struct cau_text *text, const struct choice *choice)
+void choice_append_price(struct cau_text *text, const struct choice *choice)
 {
     const struct choice_row *chosen = choice->rows[0]->best, *last = chosen;
     for (size_t rank = 0, given = 0; rank < CHOICE_CRITERIA && given < PRICES_MAX; rank++) {
@@ -151,10 +147,13 @@ static void append_price(struct cau_text *text, const struct choice *choice)
             }
         }
         if (best != chosen) {
-            cau_text_say(text, given++ > 0 ? ", and " : " But ");
-            cau_text_printf(text, best != last ? "with %s, " : "", best->name);
+            if (given++ == 0) {
+                cau_text_item(text, " ", "With %s, ", best->name);
+            } else {
+                cau_text_printf(text, best != last ? ", and with %s, " : ", and ", best->name);
+            }
             cau_text_say(text, choice_info(choice, c)->better);
-            append_figures(text, choice, best, chosen, c);
+            choice_append_figures(text, choice, best, chosen, c);
             last = best;
         }
     }
@@ -174,21 +173,35 @@ const struct choice_row *choice_find_rejected(const struct choice *choice)
     return chosen->loss != NULL ? chosen : slowest;
 }
 
+static bool is_kept_by_check(const struct choice *choice)
+{
+    const struct choice_row *chosen = choice->rows[0]->best;
+    return chosen->loss != NULL || (chosen->preferred && choice_find_rejected(choice) != NULL);
+}
+
 void choice_append_explanation(struct cau_text *text, const struct choice *choice,
                                const char *first_reason)
 {
+    const struct choice_row *rejected = choice_find_rejected(choice);
     cau_text_say(text, choice->rows[0]->best->name);
     if (first_reason != NULL) {
         cau_text_printf(text, ": %s", first_reason);
+    } else if (!is_kept_by_check(choice)) {
+        append_reason(text, choice);
     }
-    append_reasons(text, choice, first_reason != NULL);
     append_ties(text, choice);
     cau_text_say(text, ".");
-    const struct choice_row *rejected = choice_find_rejected(choice);
-    if (rejected != NULL) {
+    if (is_kept_by_check(choice)) {
         cau_text_item(text, " ", CHOICE_REJECTED, rejected->name, rejected->loss);
     }
-    append_price(text, choice);
+}
+
+void choice_append_rejection(struct cau_text *text, const struct choice *choice)
+{
+    const struct choice_row *rejected = choice_find_rejected(choice);
+    if (rejected != NULL && !is_kept_by_check(choice)) {
+        cau_text_item(text, " ", CHOICE_REJECTED, rejected->name, rejected->loss);
+    }
 }
 
 /* Finds the row that differs from the choice only in having this value of option `k`. */
@@ -226,7 +239,7 @@ static void append_gain(struct cau_text *text, const struct choice *choice,
         }
     }
     cau_text_say(text, choice_info(choice, c)->better);
-    append_figures(text, choice, without->best, without, c);
+    choice_append_figures(text, choice, without->best, without, c);
 }
 
 void choice_append_gains(struct cau_text *text, const struct choice *choice)
@@ -279,7 +292,8 @@ static char *compare_worst(const struct choice_worst *a, const struct choice_wor
 {
     if (measure == MEASURE_DOWNTIME) {
         char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
-        if (a->downtime <= 1.5 * b->downtime + RESULT_MINUTE || a->service_lost < b->service_lost) {
+        if (a->downtime <= 1.5 * b->downtime + RESULT_MINUTE ||
+            a->by_harm[CHOICE_ENDS_SERVICE] < b->by_harm[CHOICE_ENDS_SERVICE]) {
             return NULL;
         }
         return xasprintf("a service is down for up to %s, against %s",
@@ -287,8 +301,8 @@ static char *compare_worst(const struct choice_worst *a, const struct choice_wor
                          measure_format(measure, b->downtime, other));
     }
     bool quorum = measure == MEASURE_QUORUM_LOST;
-    uint32_t more = quorum ? a->quorum_lost : a->service_lost;
-    uint32_t fewer = quorum ? b->quorum_lost : b->service_lost;
+    uint32_t more = a->by_harm[quorum ? CHOICE_LOSES_QUORUM : CHOICE_ENDS_SERVICE];
+    uint32_t fewer = b->by_harm[quorum ? CHOICE_LOSES_QUORUM : CHOICE_ENDS_SERVICE];
     if (more <= fewer) {
         return NULL;
     }
@@ -306,8 +320,8 @@ bool choice_append_worst_case(struct cau_text *text, const struct choice *choice
             const struct choice_row *row = choice->rows[i];
             CAU_OWNED char *how = compare_worst(&chosen->worst, &row->worst, harms[h]);
             if (how != NULL && row->worst.known && is_alternative(choice, row, harms[h])) {
-                cau_text_printf(text, " The worst case is worse with %s than with %s: %s.",
-                                chosen->name, row->name, how);
+                cau_text_item(text, " ", "The worst case is worse with %s than with %s: %s.",
+                              chosen->name, row->name, how);
                 return true;
             }
         }

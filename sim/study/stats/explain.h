@@ -29,13 +29,23 @@ bool choice_quotes_means(const struct choice_row *better, const struct choice_ro
  * that were dropped. NULL if the check has rejected none. */
 const struct choice_row *choice_find_rejected(const struct choice *choice);
 
-/* Appends "NAME: REASONS. REJECTION. But PRICE." `first_reason` is the caller's own, or NULL. */
+/* Appends the chosen row's name with one comparison: "NAME: REASON." If `policy check` is why the
+ * current policy stays, that is its rejection. `first_reason` is the caller's own, or NULL. */
 void choice_append_explanation(struct cau_text *text, const struct choice *choice,
                                const char *first_reason);
 
-/* Appends a sentence and returns true if another row has a better worst case than the chosen one.
- */
+/* The following three append a sentence, or nothing. This is a rejection that the explanation has
+ * not named. */
+void choice_append_rejection(struct cau_text *text, const struct choice *choice);
+/* The first criteria in which another row is better than the chosen one. */
+void choice_append_price(struct cau_text *text, const struct choice *choice);
+/* Returns true if another row has a better worst case than the chosen one. */
 bool choice_append_worst_case(struct cau_text *text, const struct choice *choice);
+
+/* Appends " (2.5 % against 6 %)". */
+void choice_append_figures(struct cau_text *text, const struct choice *choice,
+                           const struct choice_row *better, const struct choice_row *worse,
+                           size_t criterion);
 
 /* Appends a line for each option in which the choice differs from the current policy, or from the
  * first row if none is current: what is gained by that change alone. */

@@ -77,10 +77,20 @@ static int known_decimals(double value, double error, int most)
     return MIN(most, MAX(MAX(known, 0), value > 0 ? first_decimal(value) : 0));
 }
 
+/* One digit could hide a difference of a third, so a number of nodes or days has at least two. */
+static int count_decimals(double value, double error)
+{
+    return MAX(known_decimals(value, error, 2), value > 0 ? MIN(first_decimal(value) + 1, 2) : 0);
+}
+
 static int percent_decimals(double share, double error)
 {
     double rest = 100 * fmin(share, 1 - share); /* weights add up to 1 only within rounding */
     int most = rest < 1e-10 || rest >= 10 ? 0 : MAX(1, first_decimal(rest));
+    /* Rounding to a first digit of 1 or 2 could hide a difference of a third. */
+    if (error > 0 && most > 0 && rest * pow(10, first_decimal(rest)) < 3) {
+        return first_decimal(rest) + 1;
+    }
     return known_decimals(rest, 100 * error, most);
 }
 
@@ -110,7 +120,7 @@ double measure_round(enum measure measure, double value, double error)
     }
     return measures[measure].unit == MEASURE_MS
                ? round_time(value, error)
-               : round_to(value, pow(10, -known_decimals(value, error, 2)));
+               : round_to(value, pow(10, -count_decimals(value, error)));
 }
 
 const char *measure_percent(double share, char buf[MEASURE_TEXT_MAX])
@@ -134,7 +144,7 @@ const char *measure_format_estimate(enum measure measure, double value, double e
         snprintf(buf, MEASURE_TEXT_MAX, "%.*f %%", percent_decimals(rounded, error),
                  100 * (measures[measure].inverted ? 1 - rounded : rounded));
     } else if (measures[measure].unit != MEASURE_MS) {
-        snprintf(buf, MEASURE_TEXT_MAX, "%.*f", known_decimals(rounded, error, 2), rounded);
+        snprintf(buf, MEASURE_TEXT_MAX, "%.*f", count_decimals(rounded, error), rounded);
     } else {
         cau_duration_write((int64_t)rounded * 1000000, buf);
     }

@@ -112,6 +112,9 @@ char *tune_space_vary(struct tune_space *space, const char *text)
 {
     CAU_AT_END(sim_axis_clear) struct sim_axis axis;
     char *why = sim_axis_parse(&axis, text);
+    if (why == NULL && axis.option == NULL) {
+        return xasprintf("%s is no option; `caucus forecast --vary` compares designs", axis.name);
+    }
     if (why != NULL || (why = sim_axis_expand(&axis, space->base)) != NULL) {
         return why;
     }

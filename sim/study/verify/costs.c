@@ -41,6 +41,8 @@ void verify_costs_add(void *ctx, const struct verify_row *row, uint64_t done, ui
     bool whole_run = !sim_timing_is_about_restarts(result->timing);
     cost->tried += whole_run;
     cost->aborted += whole_run && row->aborted;
+    cost->writes_lost |= row->loses_writes;
+    cost->quorum_stays_lost |= result->with_run.no_quorum == SIM_NEVER;
     cost->service_lost |= row->longest == SIM_NEVER;
     bool longer = row->longest > cost->down ||
                   (row->longest == cost->down && row->longest_service < cost->service);

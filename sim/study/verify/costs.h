@@ -8,7 +8,8 @@
 struct verify_fault_cost {
     struct verify_fault fault; /* its kind, target and detail */
     uint32_t tried, aborted;   /* runs */
-    bool quorum_lost;
+    bool writes_lost;          /* also by the usual lag of a replica */
+    bool quorum_lost, quorum_stays_lost;
     bool service_lost; /* one stays down */
     sim_nsec down;     /* the longest downtime of a service that comes back */
     uint32_t service;  /* which one that is */

@@ -13,7 +13,7 @@ struct verify_row {
     uint64_t extensions;         /* ways to add one more fault */
     sim_nsec longest;            /* the downtime of the service that is down longest */
     uint32_t longest_service, unpatched, lost;
-    bool aborted;
+    bool aborted, loses_writes;
     uint32_t guessed_out;                   /* see struct verify_measures */
     int64_t measured[SIM_REQUIREMENTS_MAX]; /* by requirement; -1: it does not apply */
 };

@@ -97,6 +97,7 @@ static void evaluate(const struct verify_search *search, struct verify_id id,
     row->guessed_out = measures.guessed_out;
     row->unpatched = measures.unpatched;
     row->aborted = measures.aborted;
+    row->loses_writes = measures.loses_writes;
     row->lost = measures.lost;
     row->longest_service = verify_longest_down(scenario, &measures);
     row->longest = scenario->service_count > 0 ? measures.down[row->longest_service] : 0;

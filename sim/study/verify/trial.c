@@ -190,6 +190,7 @@ void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret
     sim_measure_finish(&trial->run, verify_trial_end_of_faults(trial));
     *ret = (struct verify_measures){
         .stale_service = meter->stale_service,
+        .loses_writes = meter->writes_lost,
         .stale = meter->stale_service != CAU_NO_NODE,
         .unfenced = meter->fencing_failed,
         .no_quorum = meter->quorum.since == SIM_NEVER ? meter->quorum.total : SIM_NEVER,

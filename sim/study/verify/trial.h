@@ -21,6 +21,7 @@ struct verify_measures {
     uint8_t status;         /* enum cau_status; NONE: the last coordinator died, or waits */
     uint8_t why;            /* enum cau_reason */
     uint32_t stale_service; /* with `stale` */
+    bool loses_writes;      /* also by the usual lag of a replica */
     bool stale;             /* a replica was promoted while it was behind */
     bool unfenced;          /* fencing has failed */
     bool aborted;           /* as in MEASURE_ABORTED */

@@ -473,9 +473,7 @@ static void test_settings(void)
     static const struct {
         const char *setting, *why;
     } bad[] = {
-        {"seed=1", "\"seed=1\" refers to a key of the scenario, which can be set only in the file"},
-        {"nodes=1",
-         "\"nodes=1\" refers to a key of the scenario; to set the option, write policy.nodes"},
+        {"roles[0].start=1s", "roles: there is no such list"},
         {"policy.max_retries_per_node", "\"policy.max_retries_per_node\" must be NAME=VALUE"},
         {"max_retries_per_node=1.000",
          "policy.max_retries_per_node: must be a number without thousands separators, is "

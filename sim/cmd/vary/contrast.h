@@ -1,0 +1,16 @@
+/* An answer to --vary that recommends no row. Caucus does not know what a design costs its owner,
+ * and the worst cases of `verify` do not say how likely each is. */
+#ifndef SIM_CMD_VARY_CONTRAST_H
+#define SIM_CMD_VARY_CONTRAST_H
+
+#include "sim/cmd/vary/table.h"
+
+/* Keeps the description of a row's worst cases. */
+void vary_keep_worst_cases(struct vary_table *table, uint32_t row,
+                           const struct verify_cases *cases);
+
+/* Starts an output with the gravest difference between the rows, the table, and what each row gains
+ * and costs beside the current one, or else the first. */
+struct output *vary_output_contrast(struct vary_table *table);
+
+#endif
