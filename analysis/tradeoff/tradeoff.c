@@ -17,11 +17,12 @@ static const unsigned char tradeoff_gp[] = {
 #define PANELS_MAX 3u
 #define ROWS_MAX   130u
 #define LABEL_MAX  72u
+#define FAULTS     CHOICE_CRITERIA
 
 struct chart {
     const struct choice *choice;
     char *const *labels;
-    size_t panels[PANELS_MAX], panel_count; /* criteria */
+    size_t panels[PANELS_MAX], panel_count; /* criteria, or FAULTS + enum choice_fault_harm */
     bool mean_duration; /* the text compares the mean durations, not the percentiles */
 };
 
@@ -41,13 +42,40 @@ static bool rows_differ(const struct choice *choice, size_t criterion)
 
 static void add_panel(struct chart *chart, size_t criterion)
 {
-    bool wanted = chart->choice->shown[criterion] && chart->panel_count < PANELS_MAX;
+    bool wanted =
+        (criterion >= FAULTS || chart->choice->shown[criterion]) && chart->panel_count < PANELS_MAX;
     for (size_t i = 0; i < chart->panel_count; i++) {
         wanted &= chart->panels[i] != criterion;
     }
     if (wanted) {
         chart->panels[chart->panel_count++] = criterion;
     }
+}
+
+/* Without advice, the panels follow the order of the answer. Worst cases have no chances. */
+static void add_contrasts(struct chart *chart)
+{
+    const struct choice *choice = chart->choice;
+    bool sampled = choice->rows[0]->runs > 0;
+    for (size_t c = 0; sampled && c <= MEASURE_SERVICE_LOST; c++) {
+        if (rows_differ(choice, c)) {
+            add_panel(chart, c);
+        }
+    }
+    for (size_t harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
+        for (size_t i = 1; i < choice->count; i++) {
+            if (choice->rows[i]->worst.by_harm[harm] != choice->rows[0]->worst.by_harm[harm]) {
+                add_panel(chart, FAULTS + harm);
+            }
+        }
+    }
+    for (size_t c = 0; sampled && c < MEASURES; c++) {
+        if (rows_differ(choice, c)) {
+            add_panel(chart, c);
+        }
+    }
+    add_panel(chart, MEASURE_DOWNTIME);
+    add_panel(chart, MEASURE_DURATION);
 }
 
 /* The measures that decided come first. Bad updates come with the wait for good ones. Then follows
@@ -135,6 +163,12 @@ static double print_cell(FILE *data, const struct chart *chart, const struct cho
                          size_t criterion)
 {
     char buf[MEASURE_TEXT_MAX];
+    if (criterion >= FAULTS) {
+        unsigned count = row->worst.by_harm[criterion - FAULTS];
+        fprintf(data, row->worst.known ? " %u NaN NaN \"%u of %u\"" : " NaN NaN NaN \"-\"", count,
+                count, row->worst.faults);
+        return count;
+    }
     const struct stats_interval interval = find_interval(chart, row, criterion);
     double value = convert(criterion, interval.value);
     double a = convert(criterion, interval.low), b = convert(criterion, interval.high);
@@ -224,6 +258,12 @@ static void write_chart(FILE *settings, FILE *data, void *of)
             chart->panel_count);
     for (size_t p = 0; p < chart->panel_count; p++) {
         size_t c = chart->panels[p];
+        if (c >= FAULTS) {
+            fprintf(settings, "titles[%zu] = 'Faults that %s'\ntops[%zu] = %.6e\nmarks[%zu] = -1\n",
+                    p + 1, choice_fault_harms[c - FAULTS].phrase, p + 1, fmax(1.5 * tops[p], 2.5),
+                    p + 1);
+            continue;
+        }
         const struct measure_info *info = choice_info(chart->choice, c);
         const char *second =
             c == MEASURE_DURATION ? duration_title(chart, sampled) : info->title[1];
@@ -238,7 +278,7 @@ int tradeoff_draw(const struct choice *choice, char *const *labels, const char *
                   const char *dir, char **reterr_why)
 {
     struct chart chart = {.choice = choice, .labels = labels};
-    choose_panels(&chart);
+    (choice->only_compares ? add_contrasts : choose_panels)(&chart);
     const struct plot plot = {
         .name = TRADEOFF_NAME, .title = TITLE, .template = tradeoff_gp, .png = true};
     return plot_write(plot, write_chart, &chart, gnuplot, dir, reterr_why);

@@ -7,7 +7,7 @@
 
 #define TRADEOFF_NAME "tradeoff"
 #define TRADEOFF_CAPTION                                                                           \
-    "A line is the 95 % confidence interval of the difference from the highlighted row."
+    "A line is the 95 % confidence interval of the difference from the dashed line."
 
 /* Draws DIR/tradeoff.svg and DIR/tradeoff.png for a choice that has been made. `labels` has one for
  * each row, or is NULL for their names. Returns as plot_draw() does. */

@@ -517,7 +517,9 @@ static WORDS(outcome, "outcome", "Died", "Succeeded", "PartiallyFailed", "Failed
     static const struct scn_row id##_rows[] = {KEY(scenario_expect_result, value, __VA_ARGS__)};   \
     static const struct scn_table id = {ROWS(what, id##_rows, scenario_expect_result), .ref = of}
 #define BY_NAME(key, n, says)                                                                      \
-    {#key, "{}", .type = SCN_RESULTS, .table = &(says), ARRAY(scenario_expect, key, n)}
+    {                                                                                              \
+#key, "{}", .type = SCN_RESULTS, .table = &(says), ARRAY(scenario_expect, key, n)          \
+    }
 SAYS(status, "node", SCN_REF_NODE, WORD, NULL, .words = &cau_words_status,
      .min = CAU_STATUS_SUCCEEDED);
 SAYS(outcome, "coordinator", SCN_REF_COORDINATOR, WORD, NULL, .words = &outcome_words);

@@ -97,9 +97,9 @@ static int save_designs(const struct question *question, struct cau_text *flags)
                         name);
         code = inputs_save_file(question, name, question->designs.list[i]);
     }
-    return code != 0
-               ? code
-               : inputs_save_command(question->out, question->command, "row-1.json", flags->data);
+    return code != 0 ? code
+                     : inputs_save_command(question->out, question->command, INPUTS_FIRST_DESIGN,
+                                           flags->data);
 }
 
 int inputs_save(const struct question *question)

@@ -69,10 +69,12 @@ struct question {
     "lists them."
 
 #define QUESTION_FAULT_FLAG                                                                        \
-    {"--fault", "KIND[:KEY=VALUE,...]...",                                                         \
-     "add a fault to the scenario, such as site_power:site=east,at=40m; `caucus help "             \
-     "faults` lists the kinds and keys",                                                           \
-     CAU_FLAG_CALL, .take = question_add_fault}
+    {                                                                                              \
+        "--fault", "KIND[:KEY=VALUE,...]...",                                                      \
+            "add a fault to the scenario, such as site_power:site=east,at=40m; `caucus help "      \
+            "faults` lists the kinds and keys",                                                    \
+            CAU_FLAG_CALL, .take = question_add_fault                                              \
+    }
 int question_add_fault(void *into, const struct cau_flag *flag, const char *text);
 
 /* Runs a command as cau_command_run does, and frees the question afterwards. */

@@ -21,7 +21,7 @@ static struct store {
     uint64_t added;
     uint32_t slots[SLOTS]; /* indexes into `runs` */
     struct stored_run runs[RUNS_MAX];
-} *store;
+} * store;
 
 void sim_shared_runs_enable(void)
 {

@@ -88,7 +88,7 @@ aborted=$(jq '(1 - .Rows[0].Finishes) * 500 | round' out)
 compare pair --runs 500 --require 'P(longer:4h)<50%'
 is "[.AbortedRuns, .Events.failed.Runs > $aborted, (.Requirements[0].Detail | test(\"^$aborted \"))]" "[$aborted,true,true]"
 ends 0 verify pair.json --fault-kinds no_return --vary max_failed_nodes=0..1 --format json
-is '[.KeepCurrent, .Rows[].Finishes]' '[true,0.5,0.5]'
+is '[.Rows[].Finishes]' '[0.5,0.5]'
 echo '{"campaign": 1, "scenario": "pair.json", "runs": 500}' >plan.json
 ends 0 campaign plan.json --out pairs
 expect_wording out ": $aborted\b" # a campaign counts as many
@@ -147,16 +147,10 @@ is '[.Recommended.Flags, (.Rows | length)]' '["--max-failed-nodes 0",4]'
 is '[.Text | scan("Gain .*")] | length' 1
 expect_json_wording .Text '^Gain  *max_failed_nodes=0 [^=]* default[^=]*1\.00 [^=]* 3\.00[^=]*$'
 
-echo "verify says what its choice rests on"
-ends 0 verify calm.json --fault-kinds stop --vary max_failed_nodes=0,2 --format json
-is .HoldsAtTenTimesRates null
-expect_json_wording .Text '`caucus forecast --vary`'
+echo "verify gives no advice, and names the command that does"
 ends 0 verify rare.json --fault-kinds stop --vary max_failed_nodes=1,7 --format json
-# In its table, the lower limit harms fewer nodes and costs nothing.
-is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[false,true,true]'
-jq '.bad_updates.fails = "0.02%"' rare.json >rarer.json # the gain is below its threshold
-ends 0 verify rarer.json --fault-kinds stop --vary max_failed_nodes=1,7 --format json
-is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,true,false]'
+is '[.Choice, .KeepCurrent, .HoldsAtTenTimesRates]' '[null,null,null]'
+expect_json_wording .Text '`caucus forecast --vary`'
 
 echo "a campaign varies the same thing"
 scenario lost '.faults = [{kind: "no_return", probability: "30%"}]'

@@ -6,6 +6,10 @@ cd "$tmp" || exit 1
 
 # answer FACT: the first line of the text in the JSON output.
 answer() { expect_json_wording '.Text | split("\n")[0]' "$1"; }
+# whole_answer FACT: the same, followed by the fields that make further comparisons.
+whole_answer() {
+    expect_json_wording '.Text | split("\n") | [.[0], (.[] | select(test("^(Price|Rejected|Given) ")))] | join(" ")' "$1"
+}
 # decides keep|change VALUES [MEASURE]: the recommendation, and the first measure that has decided it.
 decides() {
     is '[if .KeepCurrent then "keep" else "change" end, .Recommended.Options[]] | join(" ")' "\"$1 $2\""
@@ -37,6 +41,13 @@ ends 0 forecast "$scenarios/shop.json" --vary max_failed_nodes=0,1 --runs 10 --f
 decides keep 1 Finishes
 answer 'max_failed_nodes=1.* max_failed_nodes=0 .*100 %.* 0 %'
 
+echo "an answer makes one comparison, and a figure has the digits that show a difference"
+jq -n '{caucus: 1, cluster: {name: "kvm"}, nodes: 16, updates: [{id: "kernel", restart: true}],
+    bad_updates: {fails: "2%", kills: "1%"}, faults: [{kind: "no_return", probability: "3%"}]}' >kvm.json
+ends 0 forecast kvm.json --vary max_failed_nodes=0,1,2 --runs 500 --format json
+is '.Text | split("\n")[0] | [match("against|instead of"; "g")] | length' 1
+is '[.Text | match("\n[* ] [12] .*?% +([0-9.]+)"; "g").captures[0].string] | unique | length' 2
+
 echo "a value means what its flag means, and the flags reproduce the row"
 jq '.nodes = 9 | .updates[0].restart = true | del(.scripts, .policy, .expect) |
     .faults = [{kind: "no_return", at: "0s", nodes: ["node1", "node2", "node3", "node4"]}]' \
@@ -51,7 +62,7 @@ ends 0 forecast lost.json --vary MaxFailedNodes=3,2 --vary max-lost-nodes=0..2 -
 is '[.Rows[] | [.Options[], .NodesLost] | join(" ")]' '["3 0 1","3 1 2","3 2 3","2 0 1","2 1 2","2 2 3"]'
 is '.Recommended.Flags' '"--soak 1m --max-lost-nodes 0"'
 decides change 'default 0' NodesLost
-answer 'max_failed_nodes=default .*max_lost_nodes=0.* max_lost_nodes=1 '
+whole_answer 'max_failed_nodes=default .*max_lost_nodes=0.* max_lost_nodes=1 '
 
 ends 1 simulate lost.json --max-failed-nodes 3
 expect_wording err 'max_lost_nodes .* 1 .* 3' # what else the flag does
@@ -64,8 +75,8 @@ is '.Rows[0] | [.Flags, .NodesLost]' '["--max-failed-nodes 2",1]'
 echo "verify: of five nodes, two at once leave no vote for a crash, whichever node it strikes"
 jq 'del(.faults) | .nodes = 5' lost.json >five.json
 ends 0 verify five.json --vary max_parallel_nodes=1,2 --fault-kinds crash --require quorum --format json --out page
-is '[.Faults, .Choice, (.Rows[] | .QuorumLost, .Verdict)]' '[5,0,0,"PASS",1,"FAIL"]'
-decides keep 1
+is '[.Faults, .Choice, (.Rows[] | .QuorumLost, .Verdict)]' '[5,null,0,"PASS",1,"FAIL"]'
+answer 'max_parallel_nodes=1, .* (0 of 5 against 5 of 5)'
 expect_match page/index.html '"outcome .*max_parallel_nodes=1'
 want "the page has the rows" [ "$(grep -c '<th scope="row">' page/index.html)" = 2 ]
 want "the JSON is kept" cmp out page/comparison.json
@@ -73,7 +84,7 @@ ends 1 verify five.json --vary max_parallel_nodes=1,2 --fault-kinds crash --requ
 is 'any(.Rows[]; .Verdict == "PASS")' false
 answer .
 ends 0 verify "$scenarios/cases/which-site-first.json" --vary site_aware_updating_order=all --fault-kinds stop --format json
-is '[.Choice, (.Rows[] | .DowntimeSeconds, .NodesUnpatched)]' '[1,60,2,30,2]'
+is '[.Rows[] | .DowntimeSeconds, .NodesUnpatched]' '[60,2,30,2]'
 ends 0 verify five.json --fault-kinds crash --budget 2000 --format json
 expect_json_wording .WorstCase '\(two\|2\) .*quorum'
 ends 64 verify five.json --vary soak=1m,2m --shard 1/2 --out part
@@ -124,7 +135,7 @@ echo "a better row that is less safe is named with its gain, and not recommended
 jq 'del(.faults)' "$scenarios/six-nodes.json" >calm.json
 ends 0 forecast calm.json --vary max_parallel_nodes=1,2 --window 'Sat 22:00-00:45 UTC' --runs 100 --format json
 decides keep 1
-answer 'rejects max_parallel_nodes=2.* fit into one window'
+whole_answer 'rejects max_parallel_nodes=2.* fit into one window'
 jq '.nodes = 9 | .faults = [{kind: "no_return", probability: 0.05}]' lost.json >some-lost.json
 ends 0 forecast some-lost.json --vary max_lost_nodes=0,2 --runs 1000 --format json
 decides keep 1
@@ -133,11 +144,11 @@ is '.Rows[1] | .RejectedByCheck != null' true
 echo "long runs differ too, and aborting sooner is not faster"
 ends 0 forecast five.json --vary 'window=Sat,Sun 00:00-00:20 UTC; Sun 00:00-00:20 UTC' --turn-time 15m --runs 10 --format json
 is '[.KeepCurrent, .Choice, .Rows[0].DaysUnpatched < .Rows[1].DaysUnpatched]' '[true,0,true]'
-answer 'window=default.* window=Sat,Sun 00:00-00:20 UTC.* window=Sun '
+whole_answer 'window=default.* window=Sat,Sun 00:00-00:20 UTC.* window=Sun '
 jq '.nodes = 12' five.json >twelve.json
 ends 0 forecast twelve.json --vary max_parallel_nodes=1,2 --window 'Sun 00:00-00:20 UTC' --turn-time 15m --runs 10 --format json
 decides keep 1
-answer 'rejects max_parallel_nodes=2.* fewer days'
+whole_answer 'rejects max_parallel_nodes=2.* fewer days'
 ends 0 forecast "$scenarios/cases/which-max-failed-nodes.json" --vary max_retries_per_node=0,5 --runs 10 --format json
 is '[.DecidedBy, all(.Rows[]; .Finishes < 0.5)]' '[[],true]'
 answer 'max_retries_per_node '
@@ -150,7 +161,7 @@ is '[.Rows[] | .QuorumLost, .Finishes]' '[0,0,1,1]'
 is .Choice 0
 ends 0 forecast some-lost.json --vary stop_after=30m,9h --max-failed-nodes 8 --runs 500 --format json
 is '[.Choice, .Rows[0].NodesLost < .Rows[1].NodesLost]' '[1,true]'
-answer 'stop_after=9h.* stop_after=30m'
+whole_answer 'stop_after=9h.* stop_after=30m'
 ends 0 forecast five.json --window 'daily 22:00-02:00 UTC' --runs 10
 expect_wording out '^Note .* 2h\b' # the window is half over
 
@@ -176,7 +187,7 @@ want "what fails by chance is a risk, not a fact: $(cat out)" [ "$(grep -c '^Fai
 echo "a service that is always down longer does not hide that the database moves twice"
 ends 0 forecast "$scenarios/six-nodes.json" --vary site_aware_updating_order=all --runs 50 --format json
 is '[.KeepCurrent, .Rows[.Choice].Options[]]' '[true,"leeds,london"]'
-answer 'site_aware_updating_order=default.* site_aware_updating_order=leeds,london.* total'
+whole_answer 'site_aware_updating_order=default.* site_aware_updating_order=leeds,london.* total'
 
 echo "an aborted run never fits; downtime can be required"
 ends 1 forecast lost.json --require 'P(longer:4h)<10%' --runs 20

@@ -117,7 +117,7 @@ simulate policy.json --set policy.max_failed_nodes=3 | 65 | policy.max_failed_no
 # simulate: options of the run
 simulate contoso-fc1.json --set policy.max_failed_nodes | 65 | policy.max_failed_nodes NAME=VALUE
 simulate contoso-fc1.json --set "" | 65 | NAME=VALUE
-simulate contoso-fc1.json --set nodes=5 | 65 | nodes=5 policy.nodes
+simulate contoso-fc1.json --set cluster.nonsense=5 | 65 | cluster.nonsense
 simulate contoso-fc1.json --set policy.nonsense=1 | 65 | policy.nonsense:
 simulate contoso-fc1.json --max-failed-nodes x | 65 | --max-failed-nodes: 0..65534
 simulate contoso-fc1.json --max-failed-nodes 4 | 65 | --max-failed-nodes: 0..3 4

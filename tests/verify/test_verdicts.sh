@@ -40,7 +40,7 @@ search 1 lucky.json witness_lost --require quorum --stop-after 70m
 expect_json out '.Cases[0].RemedySimulated | not'
 search 1 lucky.json witness_lost --require quorum --canary 1 --canary-soak 1s --reboot-timeout-minutes 2
 search 1 lucky.json witness_lost --require quorum --vary max_parallel_nodes=1,2
-# --vary uses the same search. It recommends no change, because a longer run meets more delayed crashes.
+# --vary uses the same search. The exit code is that of the current policy.
 expect_json out '[.Rows[].Verdict] == ["PASS", "FAIL"]'
 ends 0 forecast lucky.json --runs 10
 expect_wording out overlap

@@ -206,10 +206,10 @@ static const struct cau_command command = {
     .common = "--vary --require --runs --out --details --profile --assume",
     .print_more = required_print_forms,
     .notes = QUESTION_OPTIONS_HELP,
-    .exit_codes = "0 all requirements pass (with --vary: in the recommended row, or in any "
-                  "design); 1 a requirement "
-                  "fails or is inconclusive; 64 usage error; 65 invalid scenario, profile or "
-                  "directory; 69 cluster unreachable; 70 internal error.",
+    .exit_codes =
+        "0 all requirements pass (with --vary: in the recommended row, or in the baseline design); "
+        "1 a requirement fails or is inconclusive; 64 usage error; 65 invalid scenario, profile or "
+        "directory; 69 cluster unreachable; 70 internal error.",
     .word = replace_subject,
     .option = sim_over_option,
     .run = execute,

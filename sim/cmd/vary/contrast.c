@@ -14,23 +14,19 @@ void vary_keep_worst_cases(struct vary_table *table, uint32_t row, const struct 
     table->worst_cases[row] = text.size > 0 ? xstrndup(text.data, text.size - 1) : nullptr;
 }
 
-/* The exit code is that of the row with the best verdict. */
 static void prepare_rows(struct vary_table *table)
 {
-    uint32_t count = table->vary->row_count, reference = 0;
+    uint32_t count = table->vary->row_count;
     table->rule =
         (struct choice){.rows = table->choice_rows, .count = count, .only_compares = true};
     table->names = vary_list_labels(table);
     for (uint32_t i = count; i-- > 0;) {
-        reference = table->rows[i].row.preferred ? i : reference;
-        if (table->rows[i].assessment.verdict <= table->rows[table->choice].assessment.verdict) {
-            table->choice = table->given_choice = i;
-        }
+        table->choice = table->given_choice = table->rows[i].row.preferred ? i : table->choice;
     }
     for (uint32_t i = 0; i < count; i++) {
         struct choice_row *row = table->choice_rows[i] = &table->rows[i].row;
         row->name = table->names.list[i];
-        row->best = &table->rows[reference].row;
+        row->best = &table->rows[table->choice].row;
         row->beaten_in = CHOICE_CRITERIA;
         choice_show_columns(&table->rule, row);
     }
@@ -93,7 +89,7 @@ static bool compare_faults(struct cau_text *text, const struct vary_table *table
         return false;
     }
     cau_text_printf(text, "With %s, fewer single faults %s than with %s (", best->name,
-                    vary_fault_harms[harm].phrase, worst->name);
+                    choice_fault_harms[harm].phrase, worst->name);
     append_faults(text, best, harm);
     cau_text_say(text, " against ");
     append_faults(text, worst, harm);
@@ -119,7 +115,7 @@ static char *format_lead(const struct vary_table *table)
                                   : "These simulations show no clear difference between the rows");
 }
 
-/* Appends a line with each measure in which the row is clearly better than its reference, or with
+/* Appends a line with each measure in which the row is clearly better than the baseline, or with
  * `is_cost` clearly worse. */
 static void append_differences(struct cau_text *text, const struct vary_table *table,
                                const struct choice_row *row, bool is_cost)
@@ -128,7 +124,7 @@ static void append_differences(struct cau_text *text, const struct vary_table *t
     CAU_TEXT(list);
     for (enum choice_fault_harm harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
         if (has_fewer_faults(better, worse, harm)) {
-            cau_text_item(&list, "; ", "faults that %s ", vary_fault_harms[harm].phrase);
+            cau_text_item(&list, "; ", "faults that %s ", choice_fault_harms[harm].phrase);
             append_faults(&list, row, harm);
             cau_text_say(&list, " instead of ");
             append_faults(&list, row->best, harm);

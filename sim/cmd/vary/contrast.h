@@ -10,7 +10,8 @@ void vary_keep_worst_cases(struct vary_table *table, uint32_t row,
                            const struct verify_cases *cases);
 
 /* Starts an output with the gravest difference between the rows, the table, and what each row gains
- * and costs beside the current one, or else the first. */
+ * and costs beside the baseline. That is the current row, or else the first, and its verdict is the
+ * exit code. */
 struct output *vary_output_contrast(struct vary_table *table);
 
 #endif

@@ -116,11 +116,9 @@ static void render(struct output *out, const void *data, struct screen_limits li
         select_rows(table, limits.items, shown);
     }
     output_paragraph(out, "%s", table->lead);
-    if (table->advises) {
-        screen_add_verdicts(out, table->required, &table->rows[table->choice].assessment, limits);
-    } else {
-        vary_table_add_verdicts(out, table);
-    }
+    STRV texts = {0};
+    const struct sim_requirements labeled = vary_label_requirements(table, table->choice, &texts);
+    screen_add_verdicts(out, &labeled, &table->rows[table->choice].assessment, limits);
     vary_table_add(out, table, columns, count, shown);
     if (limits.minor && equal.size > 0) {
         output_paragraph(out, VARY_ABOUT_EQUAL, equal.data);

@@ -7,6 +7,7 @@
 #include "scenarios/format/write.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/inputs.h"
+#include "sim/cmd/vary/examples.h"
 #include "sim/cmd/vary/screen.h"
 
 #include <ctype.h>
@@ -327,12 +328,6 @@ static void add_figure(struct output *out, const struct vary_table *table, uint3
     }
 }
 
-const struct vary_fault_harm vary_fault_harms[CHOICE_FAULT_HARMS] = {
-    [CHOICE_LOSES_WRITES] = {"lose writes", "FaultsThatLoseWrites"},
-    [CHOICE_ENDS_QUORUM] = {"lose quorum for good", "FaultsThatLoseQuorumForGood"},
-    [CHOICE_ENDS_SERVICE] = {"leave a service down", "FaultsThatLeaveServiceDown"},
-    [CHOICE_LOSES_QUORUM] = {"lose quorum", "FaultsThatLoseQuorum"}};
-
 /* A table without advice shows the worst cases too. That of `verify` shows little else. */
 static bool shows_faults(const struct vary_table *table, enum choice_fault_harm harm)
 {
@@ -353,7 +348,7 @@ void vary_table_add(struct output *out, const struct vary_table *table, const si
     }
     for (enum choice_fault_harm harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
         cau_text_printf(&titles, shows_faults(table, harm) ? "#Faults that %s|" : "",
-                        vary_fault_harms[harm].phrase);
+                        choice_fault_harms[harm].phrase);
     }
     for (uint32_t i = 0; i < count; i++) {
         CAU_OWNED char *title = vary_format_title(table, shown[i]);
@@ -433,27 +428,27 @@ void vary_table_add_stops(struct output *out, const struct vary_table *table)
     output_field(out, "Stops", "%s", text.data);
 }
 
-void vary_table_add_verdicts(struct output *out, const struct vary_table *table)
+struct sim_requirements vary_label_requirements(const struct vary_table *table, uint32_t row,
+                                                struct strv *texts)
 {
-    for (uint32_t row = 0; row < table->vary->row_count; row++) {
-        struct sim_requirements labeled = *table->required;
-        STRV texts = {0};
-        for (uint32_t i = 0; i < labeled.count; i++) {
-            strv_addf(&texts, "%s, %s", table->rows[row].row.name, labeled.texts[i]);
-            labeled.texts[i] = texts.list[i];
-        }
-        required_output(out, &labeled, &table->rows[row].assessment);
+    struct sim_requirements labeled = *table->required;
+    for (uint32_t i = 0; !table->advises && i < labeled.count; i++) {
+        strv_addf(texts, "%s (%s)", labeled.texts[i], table->rows[row].row.name);
+        labeled.texts[i] = texts->list[i];
     }
+    return labeled;
 }
 
 struct output *vary_table_begin(struct vary_table *table)
 {
     struct output *out = answer_begin(table->question);
     output_banner(out, OUTPUT_NEUTRAL, "%s", table->lead);
-    if (table->advises) {
-        required_output(out, table->required, &table->rows[table->choice].assessment);
-    } else {
-        vary_table_add_verdicts(out, table);
+    for (uint32_t row = 0; row < table->vary->row_count; row++) {
+        if (row == table->choice || !table->advises) {
+            STRV texts = {0};
+            const struct sim_requirements labeled = vary_label_requirements(table, row, &texts);
+            required_output(out, &labeled, &table->rows[row].assessment);
+        }
     }
     add_measures(out, table);
     return out;
@@ -508,13 +503,16 @@ void vary_put_row(struct json_writer *json, const char *key, const struct vary_t
     json_put_raw(json, "NodesHarmedPerRun", isnan(per_run) ? "null" : "%.10g", per_run);
     put_intervals(json, &row->row);
     stops_put_json(json, &row->row.stops);
+    if (vary_table_is_sampled(table)) {
+        vary_put_examples(json, table, index);
+    }
     json_put_string(json, "Verdict", sim_verdict_words[row->assessment.verdict]);
     required_put_json(json, &row->required, &row->assessment, &row->estimate);
     if (row->row.worst.known) {
         json_begin_object(json, "WorstCase");
         json_put_uint(json, "Faults", row->row.worst.faults);
         for (enum choice_fault_harm harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
-            json_put_uint(json, vary_fault_harms[harm].key, row->row.worst.by_harm[harm]);
+            json_put_uint(json, choice_fault_harms[harm].key, row->row.worst.by_harm[harm]);
         }
         json_put_raw(json, "DowntimeSeconds", "%.10g", row->row.worst.downtime / RESULT_SECOND);
         json_put_string(json, "Text", table->worst_cases[index]);
@@ -527,14 +525,19 @@ int vary_table_answer(const struct vary_table *table, struct output *out, struct
 {
     size_t shown[CHOICE_CRITERIA];
     output_record(out, NULL);
-    if (table->question->out != NULL && vary_table_is_sampled(table)) {
+    if (vary_table_is_sampled(table)) {
+        vary_add_examples(out, table);
+    }
+    if (table->question->out != NULL) {
         add_chart(out, table);
     }
     output_select(out, OUTPUT_PAGE);
     for (uint32_t i = 0; vary_table_is_sampled(table) && i < choice_columns(&table->rule, shown);
          i++) {
         const struct measure_info *info = &measures[shown[i]];
-        output_field(out, "Columns", "%s %s: %s", info->title[0], info->title[1], info->meaning);
+        bool counts_lag = shown[i] == MEASURE_WRITES_LOST && table->rows[0].counts_lag;
+        output_field(out, "Columns", "%s %s: %s%s", info->title[0], info->title[1], info->meaning,
+                     counts_lag ? ", or an asynchronous one after a crash" : "");
     }
     if (vary_table_is_sampled(table)) {
         output_field(out, "Note",
@@ -542,6 +545,9 @@ int vary_table_answer(const struct vary_table *table, struct output *out, struct
                      "update causes.");
     }
     const struct vary *vary = table->vary;
+    if (!table->advises) {
+        json_put_raw(json, "Choice", "null");
+    }
     json_begin_array(json, "Rows");
     for (uint32_t i = 0; i < vary->combinations; i++) {
         vary_put_row(json, NULL, table, i);

@@ -10,7 +10,7 @@
 struct vary_table {
     struct question *question;
     struct vary *vary;
-    bool advises; /* see advice.h; otherwise `choice` is a row with the best verdict */
+    bool advises; /* otherwise `choice` is the baseline; see contrast.h */
     struct sim_variant rows[VARY_ROWS_MAX];
     const struct sim_requirements *required;
     struct choice_row *choice_rows[VARY_ROWS_MAX];
@@ -46,8 +46,10 @@ void vary_append_held(struct cau_text *text, const struct vary_table *table, uin
 /* Starts an output with the lead, the verdicts and the table. */
 struct output *vary_table_begin(struct vary_table *table);
 
-/* Adds the verdicts of all rows. */
-void vary_table_add_verdicts(struct output *out, const struct vary_table *table);
+/* Returns the requirements, whose texts name the row if there is no advice. They borrow from
+ * `texts`, which starts empty. */
+struct sim_requirements vary_label_requirements(const struct vary_table *table, uint32_t row,
+                                                struct strv *texts);
 
 /* Adds why the runs of each row are aborted. */
 void vary_table_add_stops(struct output *out, const struct vary_table *table);
@@ -57,11 +59,6 @@ bool vary_rows_differ(const struct choice *rule, size_t measure);
 
 /* The title of a measure's column; malloc'd. */
 char *vary_format_title(const struct vary_table *table, size_t measure);
-
-/* "Faults that ...", and the key in JSON. */
-extern const struct vary_fault_harm {
-    const char *phrase, *key;
-} vary_fault_harms[CHOICE_FAULT_HARMS];
 
 /* Write a row's values, and the whole row. */
 void vary_put_options(struct json_writer *json, const char *key, const struct vary_table *table,

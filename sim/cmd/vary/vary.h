@@ -27,15 +27,14 @@ struct vary {
 
 /* `at` is the offset of the struct vary in what the flags are read into. */
 #define VARY_FLAG(at)                                                                              \
-    {"--vary",                                                                                     \
-     "NAME=VALUES...",                                                                             \
-     "compare values of an option, of a key of the scenario, as in "                               \
-     "cluster.patroni.synchronous_mode=off,on, or whole files, as in "                             \
-     "scenario=two.json,three.json. " VARY_VALUES_HELP                                             \
-     ". Give the flag twice to compare every combination",                                         \
-     CAU_FLAG_CALL,                                                                                \
-     .take = vary_add,                                                                             \
-     .offset = (at)}
+    {                                                                                              \
+        "--vary", "NAME=VALUES...",                                                                \
+            "compare values of an option, of a key of the scenario, as in "                        \
+            "cluster.patroni.synchronous_mode=off,on, or whole files, as in "                      \
+            "scenario=two.json,three.json. " VARY_VALUES_HELP                                      \
+            ". Give the flag twice to compare every combination",                                  \
+            CAU_FLAG_CALL, .take = vary_add, .offset = (at)                                        \
+    }
 int vary_add(void *into, const struct cau_flag *flag, const char *text);
 
 /* Does it vary the cluster, and not only the policy? */

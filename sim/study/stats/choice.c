@@ -14,6 +14,12 @@
 
 /* ---- criteria ---- */
 
+const struct choice_fault_harm_info choice_fault_harms[CHOICE_FAULT_HARMS] = {
+    [CHOICE_LOSES_WRITES] = {"lose writes", "FaultsThatLoseWrites"},
+    [CHOICE_ENDS_QUORUM] = {"lose quorum for good", "FaultsThatLoseQuorumForGood"},
+    [CHOICE_ENDS_SERVICE] = {"leave a service down", "FaultsThatLeaveServiceDown"},
+    [CHOICE_LOSES_QUORUM] = {"lose quorum", "FaultsThatLoseQuorum"}};
+
 /* The measure whose unit and thresholds a criterion has. */
 static enum measure measure_for(size_t criterion)
 {

@@ -26,6 +26,10 @@ enum choice_fault_harm {
     CHOICE_FAULT_HARMS
 };
 
+extern const struct choice_fault_harm_info {
+    const char *phrase, *key; /* "faults that PHRASE"; in JSON */
+} choice_fault_harms[CHOICE_FAULT_HARMS];
+
 /* The harm that averages hide, over all single faults of a search or all runs of a campaign. */
 struct choice_worst {
     bool known;
@@ -83,7 +87,7 @@ struct choice {
     bool shown[CHOICE_CRITERIA];    /* the criteria that have a column; no other one decides */
     double errors[CHOICE_CRITERIA]; /* the largest in each column, which limits its digits */
     const char *objective;          /* `tune` only: it has minimized this figure of the duration */
-    bool only_compares;             /* the rows' `best` is their reference, and no advice */
+    bool only_compares;             /* the rows' `best` is their baseline, and no advice */
     struct measure_info risk;       /* describes CHOICE_RISK */
 };
 

@@ -349,12 +349,18 @@ static void test_digits(void)
         double value, error;
         const char *text;
     } rows[] = {
-        {MEASURE_HARMED, 3.86, 0, "3.86"},          {MEASURE_HARMED, 3.86, 0.04, "3.9"},
-        {MEASURE_HARMED, 5.42, 0.7, "5"},           {MEASURE_HARMED, 0.07, 0.03, "0.07"},
-        {MEASURE_ABORTED, 0.027, 0.005, "97 %"},    {MEASURE_ABORTED, 0.027, 0.0005, "97.3 %"},
-        {MEASURE_ABORTED, 0.0021, 0.005, "99.8 %"}, {MEASURE_QUORUM_LOST, 0.00021, 0.01, "0.02 %"},
-        {MEASURE_DOWNTIME, 87000, 4000, "1m30s"},   {MEASURE_DOWNTIME, 6000, 4000, "6s"},
-        {MEASURE_DOWNTIME, 200000, 40000, "3m"},    {MEASURE_QUORUM_LOST, 1 - 2e-16, 0.01, "100 %"},
+        {MEASURE_HARMED, 3.86, 0, "3.86"},
+        {MEASURE_HARMED, 3.86, 0.04, "3.9"},
+        {MEASURE_HARMED, 5.42, 0.7, "5.4"},
+        {MEASURE_HARMED, 0.07, 0.03, "0.07"},
+        {MEASURE_ABORTED, 0.027, 0.005, "97.3 %"},
+        {MEASURE_ABORTED, 0.047, 0.005, "95 %"},
+        {MEASURE_ABORTED, 0.0021, 0.005, "99.79 %"},
+        {MEASURE_QUORUM_LOST, 0.00021, 0.01, "0.021 %"},
+        {MEASURE_DOWNTIME, 87000, 4000, "1m30s"},
+        {MEASURE_DOWNTIME, 6000, 4000, "6s"},
+        {MEASURE_DOWNTIME, 200000, 40000, "3m"},
+        {MEASURE_QUORUM_LOST, 1 - 2e-16, 0.01, "100 %"},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         char buf[MEASURE_TEXT_MAX];

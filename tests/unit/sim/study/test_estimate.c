@@ -119,9 +119,7 @@ static void test_variants_in_blocks(void)
         variants[i].scenario = parse(policies[i]);
         results[i] = simulate_all(&whole[i], variants[i].scenario);
     }
-    CU_ASSERT_EQUAL_FATAL(sim_variants_run(variants, engines, 2, options_for(NULL, RUNS),
-                                           &(struct sim_requirements){0}, &why),
-                          0);
+    CU_ASSERT_EQUAL_FATAL(sim_variants_run(variants, engines, 2, options_for(NULL, RUNS), &why), 0);
     CU_ASSERT(variants[0].estimate.strata.total > RUNS);
     CU_ASSERT(choice_difference(&variants[0].row, &variants[1].row, MEASURE_UNPATCHED, 0.95).low >
               0);
