@@ -296,7 +296,10 @@ void tradeoff_output(struct output *out, const struct choice *choice, char *cons
         cau_say(command, "%s%s", rc == PLOT_NO_GNUPLOT ? "note: " : "", why);
         return;
     }
-    output_figure(out, dir, TRADEOFF_NAME, TITLE ". A square marks the current policy.");
+    output_figure(out, dir, TRADEOFF_NAME,
+                  choice->only_compares
+                      ? "The rows side by side (simulated). A square marks the current one."
+                      : TITLE ". A square marks the current policy.");
     enum output_target before = output_select(out, OUTPUT_TEXT);
     output_field(out, "Chart", "%s/" TRADEOFF_NAME ".png", dir);
     output_select(out, before);

@@ -20,6 +20,9 @@ is '.Current.Options' '{"cluster.patroni.synchronous_mode":"off"}'
 lead 'synchronous_mode=on, writes'
 gives_no_advice
 
+ends 0 forecast patroni.json --vary cluster.patroni.ttl=30s,60s --runs 10 --format json
+lead 'ttl=30s, the longest outage'
+
 echo "the witness in either site or in a third"
 "$CAUCUS" scenario new --nodes 4 --sites 2 --witness >sites.json
 ends 0 forecast sites.json --vary cluster.quorum.witness.site=east,west,null --runs 10 --format json

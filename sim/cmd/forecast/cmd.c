@@ -129,8 +129,8 @@ static int compare(struct request *request, struct sim_estimate_options *options
                  mixed ? ", or heap where shared links change the duration by 5 % or less" : "");
     if (!table.advises) {
         output_field(out, "Based on",
-                     "The faults are permanent losses of a node, a site, a link or the witness, "
-                     "each at its worst moment.");
+                     VARY_FAULTS_NOTE
+                     " They are permanent losses of a node, a site, a link or the witness.");
     }
     forecast_output_strata(out, &table.rows[0].estimate);
     forecast_output_before(out, &table.rows[0].estimate);

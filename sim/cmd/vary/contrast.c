@@ -47,16 +47,23 @@ static void append_faults(struct cau_text *text, const struct choice_row *row,
     cau_text_printf(text, "%" PRIu32 " of %" PRIu32, row->worst.by_harm[harm], row->worst.faults);
 }
 
+/* Only outages that end count, so a row gains nothing by leaving a service down instead. */
+static bool has_shorter_outage(const struct choice_row *row, const struct choice_row *than)
+{
+    const struct choice_worst *own = &row->worst, *other = &than->worst;
+    return own->known && !has_fewer_faults(than, row, CHOICE_ENDS_SERVICE) &&
+           measure_matters(MEASURE_DOWNTIME, other->downtime - own->downtime, own->downtime);
+}
+
 /* The other figures of `verify` are means over faults that are not equally likely. */
 static bool is_better(const struct vary_table *table, const struct choice_row *row,
                       const struct choice_row *than, enum measure measure)
 {
-    return (vary_table_is_sampled(table) || measure == MEASURE_DOWNTIME ||
-            measure == MEASURE_DURATION) &&
+    return (vary_table_is_sampled(table) || measure == MEASURE_DURATION) &&
            choice_beats(&table->rule, row, than, measure, false);
 }
 
-/* These two compare the best and the worst row. They return false if those do not clearly differ.
+/* These three compare the best and the worst row. They return false if those do not clearly differ.
  */
 static bool compare_figures(struct cau_text *text, const struct vary_table *table,
                             enum measure measure)
@@ -97,6 +104,25 @@ static bool compare_faults(struct cau_text *text, const struct vary_table *table
     return true;
 }
 
+static bool compare_outages(struct cau_text *text, const struct vary_table *table)
+{
+    const struct choice_row *best = table->rule.rows[0], *worst = best;
+    char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
+    for (size_t i = 1; i < table->rule.count; i++) {
+        const struct choice_row *row = table->rule.rows[i];
+        best = row->worst.downtime < best->worst.downtime ? row : best;
+        worst = row->worst.downtime > worst->worst.downtime ? row : worst;
+    }
+    if (!has_shorter_outage(best, worst)) {
+        return false;
+    }
+    cau_text_printf(text, "With %s, the longest outage is shorter than with %s (%s against %s)",
+                    best->name, worst->name,
+                    measure_format(MEASURE_DOWNTIME, best->worst.downtime, one),
+                    measure_format(MEASURE_DOWNTIME, worst->worst.downtime, other));
+    return true;
+}
+
 /* Lost writes and outages come first, then the faults that can cause them, and then the rest. */
 static char *format_lead(const struct vary_table *table)
 {
@@ -108,6 +134,7 @@ static char *format_lead(const struct vary_table *table)
     for (enum choice_fault_harm harm = 0; !found && harm < CHOICE_FAULT_HARMS; harm++) {
         found = compare_faults(&text, table, harm);
     }
+    found = found || compare_outages(&text, table);
     for (enum measure measure = MEASURE_SERVICE_LOST + 1; !found && measure < MEASURES; measure++) {
         found = compare_figures(&text, table, measure);
     }
@@ -121,6 +148,7 @@ static void append_differences(struct cau_text *text, const struct vary_table *t
                                const struct choice_row *row, bool is_cost)
 {
     const struct choice_row *better = is_cost ? row->best : row, *worse = is_cost ? row : row->best;
+    char own[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
     CAU_TEXT(list);
     for (enum choice_fault_harm harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
         if (has_fewer_faults(better, worse, harm)) {
@@ -130,18 +158,21 @@ static void append_differences(struct cau_text *text, const struct vary_table *t
             append_faults(&list, row->best, harm);
         }
     }
+    if (has_shorter_outage(better, worse)) {
+        cau_text_item(&list, "; ", "longest outage %s instead of %s",
+                      measure_format(MEASURE_DOWNTIME, row->worst.downtime, own),
+                      measure_format(MEASURE_DOWNTIME, row->best->worst.downtime, other));
+    }
     for (enum measure measure = 0; measure < MEASURES; measure++) {
         if (is_better(table, better, worse, measure)) {
             CAU_OWNED char *title = vary_format_title(table, measure);
-            char own[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
             cau_text_item(&list, "; ", "%c%s %s instead of %s", tolower((unsigned char)*title),
                           title + 1,
                           choice_format(&table->rule, measure, row->figures[measure], own),
                           choice_format(&table->rule, measure, row->best->figures[measure], other));
         }
     }
-    cau_text_printf(text, "%s: %s\n", row->name,
-                    list.size > 0 ? list.data : "none that these simulations show");
+    cau_text_printf(text, list.size > 0 ? "%s: %s\n" : "", row->name, list.data);
 }
 
 static void add_differences(struct output *out, const struct vary_table *table, bool is_cost)
@@ -153,7 +184,8 @@ static void add_differences(struct output *out, const struct vary_table *table, 
             append_differences(&text, table, row, is_cost);
         }
     }
-    output_field(out, is_cost ? "Costs" : "Gains", "%s", text.data);
+    output_field(out, is_cost ? "Costs" : "Gains", "%s",
+                 text.size > 0 ? text.data : "none that these simulations show");
 }
 
 struct output *vary_output_contrast(struct vary_table *table)

@@ -5,6 +5,9 @@
 
 #include "sim/cmd/vary/table.h"
 
+#define VARY_FAULTS_NOTE                                                                           \
+    "Single faults, each at its worst moment; an outage counts only if it ends."
+
 /* Keeps the description of a row's worst cases. */
 void vary_keep_worst_cases(struct vary_table *table, uint32_t row,
                            const struct verify_cases *cases);

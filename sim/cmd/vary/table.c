@@ -338,6 +338,20 @@ static bool shows_faults(const struct vary_table *table, enum choice_fault_harm 
     return shows;
 }
 
+static void add_worst_cells(struct output *out, const struct vary_table *table,
+                            const struct choice_worst *worst)
+{
+    char buf[MEASURE_TEXT_MAX];
+    for (enum choice_fault_harm harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
+        if (shows_faults(table, harm)) {
+            output_cell(out, worst->known ? "%" PRIu32 "/%" PRIu32 : "-", worst->by_harm[harm],
+                        worst->faults);
+        }
+    }
+    output_cell(out, "%s",
+                measure_format(MEASURE_DOWNTIME, worst->known ? worst->downtime : NAN, buf));
+}
+
 void vary_table_add(struct output *out, const struct vary_table *table, const size_t *shown,
                     size_t count, const bool *rows)
 {
@@ -350,6 +364,7 @@ void vary_table_add(struct output *out, const struct vary_table *table, const si
         cau_text_printf(&titles, shows_faults(table, harm) ? "#Faults that %s|" : "",
                         choice_fault_harms[harm].phrase);
     }
+    cau_text_say(&titles, table->advises ? "" : "#Longest outage|");
     for (uint32_t i = 0; i < count; i++) {
         CAU_OWNED char *title = vary_format_title(table, shown[i]);
         cau_text_printf(&titles, "#%s|", title);
@@ -367,12 +382,8 @@ void vary_table_add(struct output *out, const struct vary_table *table, const si
                         table->rows[row].row.preferred && i == 0 ? " (current)" : held.data)
                 ->chosen = table->advises && row == table->choice && i == 0;
         }
-        const struct choice_row *figures = &table->rows[row].row;
-        for (enum choice_fault_harm harm = 0; harm < CHOICE_FAULT_HARMS; harm++) {
-            if (shows_faults(table, harm)) {
-                output_cell(out, figures->worst.known ? "%" PRIu32 "/%" PRIu32 : "-",
-                            figures->worst.by_harm[harm], figures->worst.faults);
-            }
+        if (!table->advises) {
+            add_worst_cells(out, table, &table->rows[row].row.worst);
         }
         for (uint32_t i = 0; i < count; i++) {
             add_figure(out, table, row, shown[i]);
@@ -387,9 +398,8 @@ size_t vary_table_columns(const struct vary_table *table, size_t columns[CHOICE_
                           struct cau_text *equal)
 {
     if (!vary_table_is_sampled(table)) {
-        columns[0] = MEASURE_DOWNTIME;
-        columns[1] = MEASURE_DURATION;
-        return 2;
+        columns[0] = MEASURE_DURATION;
+        return 1;
     }
     size_t count = choice_columns(&table->rule, columns), different = 0;
     bool any_differs = false;

@@ -99,9 +99,7 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
     struct json_writer json = {.out = &text};
     answer_begin_json(&json, table->question, NULL);
     json_put_uint(&json, "Faults", faults);
-    output_field(out, "Based on",
-                 "single faults, each at its worst moment. The downtime is that of the longest "
-                 "outage that ends.%s",
+    output_field(out, "Based on", VARY_FAULTS_NOTE "%s",
                  search->faults > 1 ? " Combinations of faults count only for the requirements."
                                     : "");
     output_field(
