@@ -98,6 +98,40 @@ static void append_one_cell(struct cau_text *text, const struct report *report)
     cau_text_say(text, ".");
 }
 
+/* Appends the largest difference between two cases. Beside a choice, it must be in a measure that
+ * counts for more than any that has ruled out a row. */
+static void append_difference(struct cau_text *text, const struct report *report)
+{
+    const struct choice_row *better, *worse;
+    size_t c = report_find_difference(report, &better, &worse);
+    if (c == CHOICE_CRITERIA) {
+        cau_text_printf(
+            text, text->size > 0 ? "" : "The %zu cases differ by too little to show, or by chance.",
+            report->cell_count);
+        return;
+    }
+    for (size_t rank = 0; choice_criterion_at(rank) != c; rank++) {
+        for (size_t i = 0; i < report->cell_count; i++) {
+            const struct choice_row *row = &report->cells[i].row;
+            if (row->beaten_in == choice_criterion_at(rank) && !row->narrowly) {
+                return;
+            }
+        }
+    }
+    char buf[2][MEASURE_TEXT_MAX];
+    bool by_means = choice_quotes_means(better, worse, c);
+    double low = (by_means ? better->means : better->figures)[c];
+    double high = (by_means ? worse->means : worse->figures)[c];
+    struct choice precise = report->choice;
+    precise.errors[c] = fmin(precise.errors[c], fabs(high - low) / 100); /* two digits of it */
+    cau_text_item(text, " ", "The largest difference: %s with %s than with %s (%s against %s%s).",
+                  choice_info(&precise, c)->better,
+                  report_label(report, report_cell_of(better, 0), REPORT_CONDITIONS),
+                  report_label(report, report_cell_of(worse, 0), REPORT_CONDITIONS),
+                  choice_format(&precise, c, low, buf[0]), choice_format(&precise, c, high, buf[1]),
+                  by_means ? ", on average over the runs that finish" : "");
+}
+
 /* One candidate under many conditions. */
 static void append_sweep(struct cau_text *text, const struct report *report)
 {
@@ -152,10 +186,11 @@ void report_append_answer(struct cau_text *text, const struct report *report)
         append_choice_by_case(text, report);
     } else if (report->candidate_count > 1) {
         append_choice(text, report);
-    } else if (report->cell_count > 1) {
-        append_sweep(text, report);
-    } else {
+    } else if (report->cell_count == 1) {
         append_one_cell(text, report);
+    }
+    if (report->case_count > 1) {
+        append_difference(text, report);
     }
     if (!report->weighted) {
         append_few_bad_updates(text, report);
@@ -331,6 +366,9 @@ void report_append_findings(struct cau_text *text, const struct report *report)
 {
     if (report->candidate_count > 1) {
         append_grounds(text, report);
+    } else if (report->cell_count > 1) {
+        append_sweep(text, report);
+        cau_text_say(text, "\n");
     }
     if (report->assumed != NULL) {
         cau_text_printf(text, "Assumed: %s.\n", report->assumed);

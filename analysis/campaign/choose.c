@@ -45,8 +45,11 @@ void report_measure(struct report *report, struct report_cell *cell,
     row->strata = results->strata;
     for (size_t c = 0; c < CHOICE_CRITERIA; c++) {
         row->values[c] = report_alloc(report, row->runs, sizeof *row->values[c]);
-        for (size_t i = 0; i < row->runs; i++) {
+        cell->first_runs[c] = RESULT_NONE;
+        for (size_t i = row->runs; i-- > 0;) {
             row->values[c][i] = (float)value_of(report, &results->rows[i].result, c);
+            cell->first_runs[c] =
+                row->values[c][i] > 0 ? results->rows[i].run : cell->first_runs[c];
             windows |= results->rows[i].result.of[RESULT_WINDOWS] > 0;
         }
     }
@@ -55,6 +58,9 @@ void report_measure(struct report *report, struct report_cell *cell,
     row->figures[MEASURE_DURATION] = cell->summary.length[SUMMARY_P90].value * RESULT_MINUTE;
     choice_show_columns(&report->choice, row);
     report->choice.shown[MEASURE_OVERRUN] = windows;
+    if (!windows) {
+        cell->summary.measures[MEASURE_OVERRUN] = (struct stats_interval){NAN, NAN, NAN};
+    }
 }
 
 /* Each condition has the same weight. The duration is the median of the cells', since some may be
@@ -317,6 +323,51 @@ void report_choose(struct report *report)
     report->by_case =
         !report->comparable || !is_best_in_all_cases(report, report->candidates->best);
     report->chosen = report->by_case ? find_best_in_all_cases(report) : report->candidates->best;
+}
+
+/* Returns whether `a` would rule out `b`. Runs are no pairs if their cases have different rates of
+ * bad updates; then the figures must be three standard errors apart. */
+static bool case_beats(const struct choice *choice, const struct choice_row *a,
+                       const struct choice_row *b, size_t c)
+{
+    struct choice_row exact_a = *a, exact_b = *b;
+    exact_a.runs = exact_b.runs = 0;
+    exact_a.cases = exact_b.cases = NULL;
+    bool same_runs = (a->strata == NULL) == (b->strata == NULL);
+    for (size_t k = 0; same_runs && a->strata != NULL && k < STATS_STRATA_MAX; k++) {
+        same_runs = fabs(a->strata->weights[k] - b->strata->weights[k]) <= 1e-9;
+    }
+    return same_runs ? choice_beats(choice, a, b, c, false)
+                     : choice_beats(choice, &exact_a, &exact_b, c, false) &&
+                           b->figures[c] - a->figures[c] > 3 * hypot(a->errors[c], b->errors[c]);
+}
+
+size_t report_find_difference(const struct report *report, const struct choice_row **ret_better,
+                              const struct choice_row **ret_worse)
+{
+    const struct choice_row *of = report->chosen != NULL ? report->chosen : report->candidates;
+    for (size_t rank = 0; rank < CHOICE_CRITERIA; rank++) {
+        size_t c = choice_criterion_at(rank);
+        const struct choice_row *best = NULL, *worst = of->cases[0];
+        for (size_t k = 0; k < of->case_count; k++) {
+            worst = of->cases[k]->means[c] > worst->means[c] || isnan(worst->means[c])
+                        ? of->cases[k]
+                        : worst;
+        }
+        for (size_t k = 0; k < of->case_count; k++) {
+            const struct choice_row *row = of->cases[k];
+            if ((best == NULL || row->means[c] < best->means[c]) &&
+                case_beats(&report->choice, row, worst, c)) {
+                best = row;
+            }
+        }
+        if (best != NULL) {
+            *ret_better = best;
+            *ret_worse = worst;
+            return c;
+        }
+    }
+    return CHOICE_CRITERIA;
 }
 
 bool report_choose_again(struct report *scaled, const struct report *report,

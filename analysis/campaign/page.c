@@ -2,6 +2,7 @@
 #include "analysis/campaign/report.h"
 #include "analysis/campaign/sweep.h"
 
+#include <inttypes.h>
 #include <math.h>
 
 #define TEXT_ROWS_MAX 24u
@@ -95,6 +96,65 @@ static void add_stops(struct output *out, const struct table *table, enum output
     }
     output_select(out, target);
     output_field(out, "Stops", "%s", text.data);
+}
+
+/* The shares of the runs that count harm. */
+static const struct harm {
+    size_t criterion;
+    const char *key, *phrase; /* NULL: that of --risk */
+} harms[] = {{CHOICE_VIOLATIONS, "Violation", "a safety rule is broken"},
+             {CHOICE_RISK, "Risk", NULL},
+             {MEASURE_WRITES_LOST, "WritesLost", "writes are lost"},
+             {MEASURE_QUORUM_LOST, "QuorumLost", "quorum is lost"},
+             {MEASURE_SERVICE_LOST, "ServiceLeftDown", "a service is still down an hour later"},
+             {MEASURE_ABORTED, "Aborted", "the run is aborted"}};
+
+/* Returns the command for a run of the row's cell that has this harm most often, or NULL. */
+static const char *find_example(const struct report *report, const struct choice_row *row,
+                                size_t criterion)
+{
+    const struct report_cell *worst = report_cell_of(row, 0);
+    for (size_t k = 1; k < row->case_count; k++) {
+        const struct report_cell *cell = report_cell_of(row, k);
+        worst = cell->row.means[criterion] > worst->row.means[criterion] ? cell : worst;
+    }
+    if (!report->choice.shown[criterion] || worst->first_runs[criterion] == RESULT_NONE ||
+        !report->is_checked) {
+        return NULL;
+    }
+    CAU_TEXT(dir);
+    cau_text_word(&dir, report->dir);
+    return run_memory_textf(report->memory, "caucus campaign repeat %s %" PRIu64 " %" PRId64,
+                            dir.data, worst->summary.cell, worst->first_runs[criterion]);
+}
+
+/* The text has the worst row for each harm, and the page has each row. */
+static void add_examples(struct output *out, const struct table *table, enum output_target target)
+{
+    const struct report *report = table->report;
+    size_t count = 0;
+    output_select(out, target);
+    for (const struct harm *harm = harms; harm < harms + ARRAY_SIZE(harms); harm++) {
+        size_t c = harm->criterion, worst = 0;
+        for (size_t i = 0; i < table->rows; i++) {
+            worst = row_of(table, i)->means[c] > row_of(table, worst)->means[c] ? i : worst;
+        }
+        for (size_t i = 0; i < table->rows; i++) {
+            const char *command = find_example(report, row_of(table, i), c);
+            if (command == NULL || (target == OUTPUT_TEXT && i != worst)) {
+                continue;
+            }
+            if (count++ == 0) {
+                output_fold(out, "A run for each chance of harm");
+            }
+            output_field(out, "Examples", "`%s`: %s with %s", command,
+                         harm->phrase != NULL ? harm->phrase : summary_event_phrases[report->risk],
+                         row_of(table, i)->name);
+        }
+    }
+    if (count > 0) {
+        output_fold(out, NULL);
+    }
 }
 
 /* A cell that ties with the best one is left out if the check is known to reject it. */
@@ -201,6 +261,8 @@ struct output *report_output(const struct report *report)
         add_stops(out, &table, OUTPUT_TEXT);
         add_stops(out, &table, OUTPUT_PAGE);
     }
+    add_examples(out, &table, OUTPUT_TEXT);
+    add_examples(out, &cells, OUTPUT_PAGE);
     output_select(out, OUTPUT_BOTH);
     for (char *rest = findings.data; *rest != '\0';) {
         output_item(out, "%s", strsep(&rest, "\n"));
@@ -263,6 +325,12 @@ char *report_json(const struct report *report)
         json_put_string(&json, "RejectedByCheck", row_of(&table, i)->loss);
         measures_put_json(&json, row_of(&table, i)->figures);
         stops_put_json(&json, &row_of(&table, i)->stops);
+        json_begin_object(&json, "Examples");
+        for (const struct harm *harm = harms; harm < harms + ARRAY_SIZE(harms); harm++) {
+            json_put_string(&json, harm->key,
+                            find_example(report, row_of(&table, i), harm->criterion));
+        }
+        json_end(&json);
         json_end(&json);
     }
     json_end(&json);

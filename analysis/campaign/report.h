@@ -18,6 +18,7 @@ struct report_cell {
     struct comparison comparison; /* with the first policy of the same point; of itself nothing */
     const char *baseline;         /* the name of that policy */
     size_t policy_index, point, candidate;
+    int64_t first_runs[CHOICE_CRITERIA]; /* the first in which each is above 0, or RESULT_NONE */
 };
 
 static inline const struct report_cell *report_cell_of(const struct choice_row *row, size_t index)
@@ -101,6 +102,10 @@ void *report_alloc(const struct report *report, size_t count, size_t size); /* z
 void report_measure(struct report *report, struct report_cell *cell,
                     const struct result_cell *results);
 void report_choose(struct report *report);
+/* Finds the two cases that differ most for the chosen candidate, or else for the first. Returns the
+ * first criterion that would rule one of them out, or CHOICE_CRITERIA. */
+size_t report_find_difference(const struct report *report, const struct choice_row **ret_better,
+                              const struct choice_row **ret_worse);
 /* Repeats the choice with the results at other rates. False: those have other candidates. */
 bool report_choose_again(struct report *scaled, const struct report *report,
                          struct choice_strength *ret);
@@ -135,6 +140,10 @@ void report_print_interval(FILE *to, const struct stats_interval *interval, cons
 const char *report_mean_suffix(const struct report *report, int column);
 /* Returns the name of an event's column, with that suffix if it needs one. */
 const char *report_event_column(const struct report *report, int event);
+
+/* Returns the name of a measure's column, or NULL if an event or a mean has that name and figure.
+ */
+const char *report_measure_column(const struct report *report, enum measure measure);
 
 /* The files; 0, or < 0 with a message. report_figures may also return PLOT_NO_GNUPLOT. */
 int report_tables(const struct report *report, char **reterr_why);

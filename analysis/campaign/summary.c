@@ -40,15 +40,46 @@ static double number_of(const struct result_row *row, const struct result_row *o
     return known ? ((double)value - (double)less) / result_columns[column].per : NAN;
 }
 
-/* The run that took so long, the first of them. */
-static uint64_t run_that_took(const struct result_cell *cell, double minutes)
+/* Returns the commonest set of events among the runs with the commonest outcome. */
+static uint32_t find_usual_events(const struct result_cell *cell, const struct summary *summary)
 {
-    for (size_t i = 0; i < cell->count; i++) {
-        if (took(&cell->rows[i]) == minutes) {
-            return (uint64_t)cell->rows[i].run;
+    uint32_t counts[1u << SUMMARY_EVENTS] = {0}, usual = 0, most = 0;
+    int64_t outcome = 0;
+    for (int o = 0; o < RESULT_OUTCOMES; o++) {
+        outcome = summary->outcomes[o] > summary->outcomes[outcome] ? o : outcome;
+    }
+    for (size_t i = 0; i < summary->runs; i++) {
+        uint32_t events = summary_events(&cell->rows[i].result);
+        if (cell->rows[i].result.of[RESULT_OUTCOME] == outcome && ++counts[events] > most) {
+            most = counts[events];
+            usual = events;
         }
     }
-    return (uint64_t)cell->rows[0].run;
+    return usual;
+}
+
+#define ANY_EVENTS UINT32_MAX
+
+static bool has_events(const struct result_row *row, uint32_t events)
+{
+    return events == ANY_EVENTS || summary_events(&row->result) == events;
+}
+
+/* Of the plain runs with these events, returns the first of median length, or of the greatest. */
+static uint64_t pick_run(const struct result_cell *cell, uint32_t events, bool longest)
+{
+    CAU_OWNED double *values = xcalloc(cell->count, sizeof *values);
+    size_t count = 0;
+    for (size_t i = 0; i < cell->count - cell->added; i++) {
+        values[count] = took(&cell->rows[i]);
+        count += has_events(&cell->rows[i], events);
+    }
+    double median = stats_quantile(values, count, 0.5, SUMMARY_CONFIDENCE).value; /* it sorts */
+    const struct result_row *row = cell->rows;
+    while (!has_events(row, events) || took(row) != (longest ? values[count - 1] : median)) {
+        row++;
+    }
+    return (uint64_t)row->run;
 }
 
 /* Marks the probability of lost writes as unknown if an earlier version made any of the runs. */
@@ -107,6 +138,25 @@ static struct stats_interval mean_of(double *values, size_t all, const struct st
                : stats_mean(values, count, SUMMARY_CONFIDENCE);
 }
 
+/* Returns the mean of a measure over the runs that have it. It overwrites `values`. */
+static struct stats_interval estimate_measure(const struct result_cell *cell, enum measure measure,
+                                              double *values)
+{
+    const struct measure_info *info = &measures[measure];
+    uint32_t hits[STATS_STRATA_MAX] = {0};
+    for (size_t i = 0; i < cell->count; i++) {
+        double value = measure_of(measure, &cell->rows[i].result);
+        values[i] =
+            info->inverted ? 1 - value : value / (info->unit == MEASURE_MS ? RESULT_SECOND : 1);
+        hits[cell->strata != NULL ? cell->strata->of[i] : 0] += values[i] > 0;
+    }
+    if (info->unit != MEASURE_SHARE || isnan(values[0])) {
+        return mean_of(values, cell->count, cell->strata);
+    }
+    return cell->strata != NULL ? stats_stratified_share(hits, cell->strata, SUMMARY_CONFIDENCE)
+                                : stats_wilson(hits[0], cell->count, SUMMARY_CONFIDENCE);
+}
+
 void summary_lengths(const struct result_cell *cell, size_t count,
                      struct stats_interval ret[SUMMARY_QUANTILES])
 {
@@ -134,12 +184,14 @@ void summary_make(const struct result_cell *cell, struct summary *ret)
         ret->means[m] = mean_of(values, cell->count, cell->strata);
     }
     summary_lengths(cell, plain, ret->length);
-    for (size_t i = 0; i < plain; i++) {
-        values[i] = took(&cell->rows[i]);
+    for (enum measure m = 0; m < MEASURES; m++) {
+        ret->measures[m] = estimate_measure(cell, m, values);
     }
-    double middle = stats_quantile(values, plain, 0.5, SUMMARY_CONFIDENCE).value;
-    ret->median_run = run_that_took(cell, middle);
-    ret->worst_run = run_that_took(cell, values[plain - 1]); /* they are in order now */
+    const struct stats_interval *p90 = &ret->length[SUMMARY_P90];
+    ret->measures[MEASURE_DURATION] =
+        (struct stats_interval){60 * p90->value, 60 * p90->low, 60 * p90->high};
+    ret->median_run = pick_run(cell, find_usual_events(cell, ret), false);
+    ret->worst_run = pick_run(cell, ANY_EVENTS, true);
 }
 
 /* ---- pairs ---- */

@@ -5,6 +5,7 @@
 #define CAMPAIGN_SUMMARY_H
 
 #include "analysis/campaign/results.h"
+#include "sim/study/stats/measures.h"
 #include "sim/study/stats/stats.h"
 
 #define SUMMARY_CONFIDENCE 0.95
@@ -33,8 +34,9 @@ struct summary {
     struct stats_interval length[SUMMARY_QUANTILES]; /* minutes; INFINITY: it gave up or did
                                                       * not end */
     struct stats_interval means[RESULT_COLUMNS];     /* of columns that have one */
-    uint64_t median_run,
-        worst_run; /* that took the median time, and the longest, however they ended */
+    struct stats_interval measures[MEASURES];        /* as in JSON: in seconds, and inverted */
+    uint64_t median_run; /* the one of median length among the runs with the commonest outcome */
+    uint64_t worst_run;  /* the longest, however it ended */
 };
 
 /* One policy against another at the same point: this minus that, run by run. */

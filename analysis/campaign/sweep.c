@@ -8,11 +8,13 @@
 
 /* ---- the measure ---- */
 
-/* The measures are numbered: the quantiles of the duration, the events, and the means. */
+/* The measures are numbered: the quantiles of the duration, the events, the means, and those of
+ * enum measure. */
 enum {
     FIRST_EVENT = SUMMARY_QUANTILES,
     FIRST_MEAN = FIRST_EVENT + SUMMARY_EVENTS,
-    ALL_MEASURES = FIRST_MEAN + RESULT_COLUMNS
+    FIRST_DECIDING = FIRST_MEAN + RESULT_COLUMNS,
+    ALL_MEASURES = FIRST_DECIDING + MEASURES
 };
 
 /* Returns the measure's column in summary.csv, or NULL if it has none. */
@@ -21,6 +23,9 @@ static const char *column_of(const struct report *report, int measure)
     if (measure < FIRST_MEAN) {
         return measure < FIRST_EVENT ? summary_quantile_words[measure]
                                      : report_event_column(report, measure - FIRST_EVENT);
+    }
+    if (measure >= FIRST_DECIDING) {
+        return report_measure_column(report, (enum measure)(measure - FIRST_DECIDING));
     }
     const char *mean = result_columns[measure - FIRST_MEAN].mean;
     return mean == NULL ? NULL
@@ -52,6 +57,15 @@ static const char *label_of(const struct report *report, int measure)
         return run_memory_textf(report->memory, "Probability that %s (%%)",
                                 summary_event_phrases[measure - FIRST_EVENT]);
     }
+    if (measure >= FIRST_DECIDING) {
+        static const char *const units[] = {[MEASURE_SHARE] = " (%)",
+                                            [MEASURE_NODES] = "",
+                                            [MEASURE_MS] = " (seconds)",
+                                            [MEASURE_IN_DAYS] = ""};
+        const struct measure_info *info = &measures[measure - FIRST_DECIDING];
+        return run_memory_textf(report->memory, "%s %s%s", info->title[0], info->title[1],
+                                units[info->unit]);
+    }
     return label_of_mean(report, result_columns[measure - FIRST_MEAN].mean);
 }
 
@@ -60,7 +74,9 @@ static struct stats_interval interval_of(const struct summary *summary, int meas
 {
     struct stats_interval y = measure < FIRST_EVENT  ? summary->length[measure]
                               : measure < FIRST_MEAN ? summary->events[measure - FIRST_EVENT]
-                                                     : summary->means[measure - FIRST_MEAN];
+                              : measure < FIRST_DECIDING
+                                  ? summary->means[measure - FIRST_MEAN]
+                                  : summary->measures[measure - FIRST_DECIDING];
     return summary->runs > 1 ? y : (struct stats_interval){y.value, NAN, NAN};
 }
 
@@ -260,8 +276,10 @@ static struct sweep *make_sweep(const struct report *report, const struct sweep_
     *sweep = (struct sweep){
         .column = column_of(report, measure),
         .label = label_of(report, measure),
-        .is_share = measure >= FIRST_EVENT && measure < FIRST_MEAN,
-        .is_duration = measure < FIRST_EVENT,
+        .is_share = measure >= FIRST_DECIDING
+                        ? measures[measure - FIRST_DECIDING].unit == MEASURE_SHARE
+                        : measure >= FIRST_EVENT && measure < FIRST_MEAN,
+        .is_duration = measure < FIRST_EVENT || measure == FIRST_DECIDING + MEASURE_DURATION,
         .x = &axes[x],
         .lines = &axes[lines],
         .points = report_alloc(report, report->cell_count, sizeof *sweep->points),

@@ -7,6 +7,7 @@
 #include "core/util/file.h"
 #include "core/util/owned.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
 
@@ -49,6 +50,24 @@ const char *report_event_column(const struct report *report, int event)
     const char *name = summary_event_words[event];
     return run_memory_textf(report->memory, "%s%s", name,
                             event == SUMMARY_WRITES_LOST ? suffix_if_factor(report, name) : "");
+}
+
+const char *report_measure_column(const struct report *report, enum measure measure)
+{
+    CAU_TEXT(name);
+    for (const char *c = measures[measure].key; *c != '\0'; c++) {
+        cau_text_printf(&name, "%s%c", name.size > 0 && isupper(*c) ? "_" : "", tolower(*c));
+    }
+    bool exists = false;
+    for (int e = 0; e < SUMMARY_EVENTS; e++) {
+        exists |= streq(summary_event_words[e], name.data);
+    }
+    for (int c = 0; c < RESULT_COLUMNS; c++) {
+        exists |= streq(result_columns[c].mean, name.data);
+    }
+    return exists ? NULL
+                  : run_memory_textf(report->memory, "%s%s", name.data,
+                                     suffix_if_factor(report, name.data));
 }
 
 static void say_key(FILE *to, const struct report *report, const struct report_cell *cell)
@@ -132,6 +151,12 @@ static void write_summary(FILE *to, const struct report *report)
     say_shared_names(to, report);
     fputs(",median_run,worst_run", to);
     print_mean_names(to, report, LATER, RESULT_COLUMNS);
+    const char *columns[MEASURES];
+    for (enum measure m = 0; m < MEASURES; m++) {
+        if ((columns[m] = report_measure_column(report, m)) != NULL) {
+            say_names(to, columns[m], "");
+        }
+    }
     fputc('\n', to);
     for (size_t i = 0; i < report->cell_count; i++) {
         const struct summary *s = &report->cells[i].summary;
@@ -146,6 +171,11 @@ static void write_summary(FILE *to, const struct report *report)
         say_shared(to, s->events, s->means);
         fprintf(to, ",%" PRIu64 ",%" PRIu64, s->median_run, s->worst_run);
         print_means(to, s->events, s->means, LATER, RESULT_COLUMNS);
+        for (enum measure m = 0; m < MEASURES; m++) {
+            if (columns[m] != NULL) {
+                report_print_interval(to, &s->measures[m], "");
+            }
+        }
         fputc('\n', to);
     }
 }

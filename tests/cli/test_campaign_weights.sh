@@ -32,7 +32,7 @@ want "without a bad update" [ "$(grep -c ',crashes,0,' whole/weighted.csv)" = 0 
 chooses_careful whole
 is '[.Rows[].QuorumLost]' '[0.001,0]'
 is '.Answer | test("`caucus forecast --vary`")' false
-jq '[.Rows[] | del(.Name, .Chosen, .FitsWindow)]' out >rows.json
+jq '[.Rows[] | del(.Name, .Chosen, .FitsWindow, .Examples)]' out >rows.json
 ends 0 forecast rare.json --runs 70 --engine heap --vary canary_soak=0s,45m --format json
 want "forecast must agree" [ "$(jq --slurpfile rows rows.json \
     '[.Rows[:2], $rows[0]] | transpose | all(.[0] as $row | .[1] | to_entries | all(.value == $row[.key]))' out)" = true ]

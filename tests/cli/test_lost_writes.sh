@@ -24,8 +24,13 @@ ends 0 campaign plan.json --out study --jobs 1
 ends 0 campaign report study --format json
 is '[.KeepCurrent, .Rows[].WritesLost]' '[true,0,1]'
 expect_json_wording .Answer '100 %'
-expect_match study/summary.csv ',writes_lost,writes_lost_low,writes_lost_high$'
-expect_match study/summary.csv '^1,loop,.*,1,0\.8[0-9]*,1$'
+# until_writes FILE: leaves its columns up to those of lost writes in `columns`.
+until_writes() {
+    cut -d, -f "1-$(head -n 1 "$1" | tr , '\n' | sed -n '/^writes_lost_high$/=')" "$1" >columns
+}
+until_writes study/summary.csv
+expect_match columns ',writes_lost,writes_lost_low,writes_lost_high$'
+expect_match columns '^1,loop,.*,1,0\.8[0-9]*,1$'
 
 echo "a safety violation is named and drawn, and does not hide the lost writes"
 jq '.scenario = "three.json" | .policies[1].settings.serial = 2' plan.json >unsafe.json
@@ -62,7 +67,8 @@ cp -r "$stored" old
 ends 0 campaign report old/campaign --format json
 is '[.Rows[].WritesLost] | unique' '[null]'
 expect_json_wording .Findings 'writes'
-expect_no_match old/campaign/summary.csv '^[0-9].*[^,],\?,\?$'
+until_writes old/campaign/summary.csv
+expect_no_match columns '^[0-9].*[^,],\?,\?$'
 expect_refusal 65 'old/campaign: ' campaign report old/campaign --risk writes_lost
 ends 0 campaign old/sweep.json --out old/campaign --jobs 1
 want "the stored runs are kept" cmp "$stored/campaign/results.csv" old/campaign/earlier/results.csv

@@ -81,8 +81,12 @@ static int repeat(const char *dir, uint32_t cell, uint64_t run, const struct rep
         const char *lent[15];
         char *argv[15];
     } command = {{"simulate", path, "--engine", engine_name(campaign_engine(c.campaign)), "--seed",
-                  seed, "--run", number, "--out", to->out, "--decider", decider}};
-    size_t count = 12;
+                  seed, "--run", number, "--decider", decider}};
+    size_t count = 10;
+    if (to->out != NULL) {
+        command.lent[count++] = "--out";
+        command.lent[count++] = to->out;
+    }
     if (to->force) {
         command.lent[count++] = "--force";
     }
@@ -118,9 +122,5 @@ int campaign_cmd_repeat(char **words)
         return cau_usage_error("campaign", "CELL RUN: must be two whole numbers");
     }
     int code = cau_flags_read(&command, &to, words + 3);
-    if (code != 0) {
-        return code;
-    }
-    return to.out == NULL ? cau_usage_error("campaign", "--out: a directory must be given")
-                          : repeat(words[0], (uint32_t)place[0], place[1], &to);
+    return code != 0 ? code : repeat(words[0], (uint32_t)place[0], place[1], &to);
 }

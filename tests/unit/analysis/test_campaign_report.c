@@ -344,7 +344,8 @@ static void test_sweep(void)
 {
     write_values(1);
     write_plan("{\"factors\":[{\"name\":\"x\",\"path\":\"faults[0].node\"}]}");
-    answers("Quorum is lost in 1 of the 4 cases tried. The duration is about 10m.\n");
+    answers("The largest difference: quorum is lost less often with x=");
+    says("Quorum is lost in 1 of the 4 cases tried. The duration is about 10m.\n");
     says("\nx=3 ");
     says("is a probability only if");
     CU_ASSERT_PTR_NULL(strstr(printed, "confidence"));
