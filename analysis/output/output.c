@@ -208,8 +208,9 @@ void output_item(struct output *out, const char *format, ...)
 }
 
 void output_verdict(struct output *out, const char *requirement, const char *verdict,
-                    const char *reason)
+                    const char *reason, const char *example)
 {
+    CAU_OWNED char *command = xstrdup(example != NULL ? example : "");
     enum output_tone tone = streq(verdict, "PASS")   ? OUTPUT_GOOD
                             : streq(verdict, "FAIL") ? OUTPUT_BAD
                                                      : OUTPUT_WARNING;
@@ -219,10 +220,15 @@ void output_verdict(struct output *out, const char *requirement, const char *ver
     end_table(out);
     if (begin_in_text(out, PARAGRAPH)) {
         output_wrap(&out->text, out->width, "", 2, line);
+        if (example != NULL) {
+            output_wrap_command(&out->text, out->width, "Example    ", sanitize(&command));
+        }
     }
     if (begin_in_page(out, PARAGRAPH)) {
         markup_say(out->page, "<p><strong class=\"%s\">%s</strong>", tone_classes[tone], head);
         output_html(out->page, " ", tail, "</p>\n");
+        markup_say(out->page, example != NULL ? "<p>Example: <code>%s</code></p>\n" : "",
+                   sanitize(&command));
     }
 }
 
@@ -265,7 +271,7 @@ static void add_field(struct output *out, const char *label, const char *text, b
         markup_say(out->page, change_label(&out->in_page, label) ? "<dt>%s</dt>" : "", label);
         if (out->recorded != NULL) {
             strv_add(out->recorded, out->in_page.label);
-            strv_add(out->recorded, text);
+            strv_addf(out->recorded, is_command && *label == '\0' ? "`%s`" : "%s", text);
         }
         if (is_command) {
             markup_say(out->page, "<dd><code>%s</code></dd>\n", text);
@@ -339,8 +345,10 @@ void output_blank(struct output *out, const char *label)
 
 void output_command(struct output *out, const char *label, const char *command)
 {
-    CAU_OWNED char *text = xstrdup(command);
-    add_field(out, label, sanitize(&text), true);
+    if (command != NULL) {
+        CAU_OWNED char *text = xstrdup(command);
+        add_field(out, label, sanitize(&text), true);
+    }
 }
 
 void output_table(struct output *out, const char *name, const char *columns)

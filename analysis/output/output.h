@@ -39,9 +39,10 @@ void output_lead(struct output *out, enum output_tone tone, const char *format, 
 void output_paragraph(struct output *out, const char *format, ...) OUTPUT_PRINTF(2);
 void output_item(struct output *out, const char *format, ...) OUTPUT_PRINTF(2); /* of a list */
 
-/* "REQUIREMENT: VERDICT: REASON", in the color of PASS, FAIL or anything else. */
+/* "REQUIREMENT: VERDICT: REASON", in the color of PASS, FAIL or anything else. `example` is a
+ * command to show below it, or NULL. */
 void output_verdict(struct output *out, const char *requirement, const char *verdict,
-                    const char *reason);
+                    const char *reason, const char *example);
 /* Follows the verdicts, and says in words what a PASS does not cover. The page lists all kinds. */
 void output_not_covered(struct output *out, const struct strv *kinds);
 
@@ -73,7 +74,8 @@ void output_record(struct output *out, struct strv *fields);
 /* Leaves later fields with these labels out of the text. The list is borrowed. */
 void output_omit(struct output *out, const struct strv *labels);
 
-/* A field with a shell command, which is wrapped so that it can still be pasted. */
+/* A field with a shell command, which is wrapped so that it can still be pasted. NULL adds
+ * nothing. */
 void output_command(struct output *out, const char *label, const char *command);
 
 /* Starts a table. `columns` has the titles, separated by "|"; "#" before one aligns it right.

@@ -58,7 +58,8 @@ static void add_verdict(struct output *out, const cJSON *one)
     }
     append_member(&reason, ". Missing: ", one, "Missing", "");
     append_member(&reason, "; run `", one, "Command", "`");
-    output_verdict(out, text_of(one, "Requirement"), verdict, reason.data);
+    output_verdict(out, text_of(one, "Requirement"), verdict, reason.data,
+                   json_get_string(one, "Example", NULL));
 }
 
 /* Earlier versions stored only the figures. */

@@ -111,10 +111,18 @@ static const struct rates {
      .monitor_interval = 2 * DAY},
 };
 
+bool scenario_has_fixed_interval(const struct scenario_fault *fault)
+{
+    return fault->when.repeats && fault->when.per == PER_NOTHING && !fault->recorded &&
+           (fault->when.every.law == LAW_FIXED || fault->when.every.law == LAW_SEQUENCE);
+}
+
 static bool has_rate(const struct scenario *scenario, enum scenario_fault_kind kind)
 {
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        if (scenario->faults[i].kind == kind && scenario->faults[i].when.repeats) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+
+        if (fault->kind == kind && fault->when.repeats && !scenario_has_fixed_interval(fault)) {
             return true;
         }
     }
@@ -151,7 +159,7 @@ static void describe_outage(struct cau_text *text, const char *what, const struc
 {
     char interval[CAU_UNIT_MAX], length[CAU_UNIT_MAX];
 
-    cau_text_printf(text, ", %s every %s for about %s", what,
+    cau_text_printf(text, ", %s once in %s on average for about %s", what,
                     cau_duration_write(outage->mean_interval, interval),
                     cau_duration_write(outage->median_length, length));
 }
@@ -217,7 +225,7 @@ static void assume_failed_monitors(struct scenario *scenario, sim_nsec mean, str
 
     fault->when.every = (struct scenario_dist){.law = LAW_EXPONENTIAL, .a = mean};
     add_all_nodes(scenario, fault);
-    cau_text_printf(text, ", a monitor fails on each node every %s",
+    cau_text_printf(text, ", a monitor fails on each node once in %s on average",
                     cau_duration_write(mean, interval));
 }
 

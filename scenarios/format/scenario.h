@@ -216,6 +216,9 @@ bool scenario_update_spares(const struct scenario_update *update, uint32_t node)
 /* May chance make this update one of that kind? May it do so with any of the scenario's? */
 bool scenario_can_be_bad(const struct scenario_update *update, enum scenario_bad_kind kind);
 bool scenario_has_bad_kind(const struct scenario *scenario, enum scenario_bad_kind kind);
+/* Does the fault repeat by the clock, rather than at random? */
+bool scenario_has_fixed_interval(const struct scenario_fault *fault);
+#define SCENARIO_RATE_HINT "a rate is written as \"every\": {\"exponential\": {\"mean\": TIME}}"
 /* The sum of the rates of all kinds. */
 double scenario_bad_rate(const struct scenario *scenario);
 /* The time from when an update with FATE_CRASHES takes effect on a node until that node dies. */

@@ -68,6 +68,7 @@ int question_run(const struct cau_command *command, struct question *question, c
     added_faults_clear(&question->faults);
     question->command = question->command_line = NULL;
     free(question->file_name);
+    free(question->saved_name);
     scenario_free(question->scenario);
     sim_over_done(&question->over);
     strv_clear(&question->designs);
@@ -262,6 +263,9 @@ int question_load(struct question *question)
     const struct scenario_over settings = sim_over_of(&question->over, command);
     char *why = NULL;
     cau_jobs_set(question->jobs); /* for the capture */
+    if (question->out != NULL) {
+        cau_replace(&question->saved_name, xasprintf("%s/scenario.json", question->out));
+    }
     int code = read_decider(question);
     if (code != 0) {
         return code;
@@ -314,11 +318,23 @@ int question_load(struct question *question)
     return code;
 }
 
+static bool is_stream(const char *path)
+{
+    return path != NULL && (streq(path, "-") || starts_with(path, "/dev/"));
+}
+
 struct sim_again question_again(const struct question *question)
 {
-    bool is_file = !question_is_live(question) && question->faults.texts.count == 0;
-    return (struct sim_again){.scenario = is_file ? question->subject : NULL,
-                              .over = &question->over};
+    if (question->is_derived || question_is_live(question) || is_stream(question->subject) ||
+        is_stream(question->over.profile)) {
+        return (struct sim_again){.scenario = question->saved_name,
+                                  .over = question->saved_name == NULL ? &question->over : NULL};
+    }
+    const struct strv *faults = &question->faults.texts;
+    return (struct sim_again){.scenario = question->file_name != NULL ? question->file_name
+                                                                      : question->subject,
+                              .over = &question->over,
+                              .faults = faults->count > 0 ? faults : NULL};
 }
 
 bool question_has_file(const struct question *question)

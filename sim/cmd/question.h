@@ -31,7 +31,9 @@ struct question {
     uint64_t seed;
     uint32_t jobs;
     bool seed_given, json, details;
-    bool file_only; /* the subject is never taken for a cluster */
+    char *saved_name; /* of the scenario in `out` */
+    bool is_derived;  /* `caucus simulate` would read another scenario from the subject */
+    bool file_only;   /* the subject is never taken for a cluster */
 };
 
 /* clang-format off */

@@ -131,19 +131,6 @@ int required_sample(struct sim_assessment *assessment, struct sim_estimate *esti
     return done ? 0 : cau_say_why(command, why, CAU_EXIT_INTERNAL);
 }
 
-uint32_t required_failing_run(const struct sim_requirements *required,
-                              const struct sim_estimate *estimate)
-{
-    for (uint32_t i = 0; i < required->sampled_count; i++) {
-        const struct sim_count *count = &estimate->required[i];
-        if (count->first != SIM_NO_RUN &&
-            sim_verdict_of(count, required->sampled[i].below) == SIM_FAIL) {
-            return count->first;
-        }
-    }
-    return UINT32_MAX;
-}
-
 const struct strv *required_not_covered(const struct sim_requirements *required,
                                         const struct sim_assessment *assessment)
 {
@@ -165,7 +152,7 @@ void required_output(struct output *out, const struct sim_requirements *required
             CAU_TEXT(reason);
             sim_judgement_append_reason(&reason, judgement);
             output_verdict(out, required->texts[i], sim_verdict_words[judgement->verdict],
-                           reason.data);
+                           reason.data, judgement->example);
         }
     }
     output_not_covered(out, required_not_covered(required, assessment));

@@ -65,8 +65,4 @@ void required_put_json(struct json_writer *json, const struct sim_requirements *
 /* The members "Runs", "FirstRun", "Low", "High" and "Probability". */
 void required_put_count(struct json_writer *json, const struct sim_count *count);
 
-/* The first run that shows why a requirement fails; UINT32_MAX: there is none. */
-uint32_t required_failing_run(const struct sim_requirements *required,
-                              const struct sim_estimate *estimate);
-
 #endif

@@ -128,13 +128,16 @@ static void add_verdict(struct output *out, const struct sim_requirements *requi
     }
     for (uint32_t k = 0; k < distinct.count; k++) {
         CAU_TEXT(names);
+        const char *example = NULL;
         for (uint32_t i = 0; i < required->count; i++) {
             if (streq(reasons[i], distinct.list[k])) {
                 cau_text_item(&names, ", ", "%s", required->texts[i]);
                 cau_replace(&reasons[i], NULL);
+                example = example != NULL ? example : assessment->judgements[i].example;
             }
         }
-        output_verdict(out, names.data, sim_verdict_words[verdict], distinct.list[k]);
+        output_verdict(out, names.data, sim_verdict_words[verdict], distinct.list[k],
+                       strv_contains(&explained, distinct.list[k]) ? example : NULL);
     }
 }
 

@@ -34,14 +34,33 @@ void sim_again_append_flags(struct cau_text *text, const struct sim_over *over)
     }
 }
 
-void sim_again_say(struct cau_text *text, const struct sim_again *again)
+static void append_inputs(struct cau_text *text, const char *command, const struct sim_again *again)
 {
-    cau_text_say(text, "caucus simulate ");
+    cau_text_printf(text, "caucus %s ", command);
     cau_text_word(text, again->scenario);
     sim_again_append_flags(text, again->over);
     cau_text_flag(text, "--decider", again->decider);
     for (size_t i = 0; i < again->setting_count; i++) {
         append_setting(text, again->settings[i]);
+    }
+}
+
+void sim_again_append_worst(struct cau_text *text, const struct sim_again *again,
+                            const char *requirement)
+{
+    append_inputs(text, "verify", again);
+    cau_text_flag(text, "--require", requirement);
+    cau_text_printf(text,
+                    " --faults 1 --seed %" PRIu64 " --out worst-case >/dev/null; caucus simulate "
+                    "worst-case/" SIM_VIOLATION_FILE " --engine heap",
+                    again->seed);
+}
+
+void sim_again_say(struct cau_text *text, const struct sim_again *again)
+{
+    append_inputs(text, "simulate", again);
+    for (uint32_t i = 0; again->faults != NULL && i < again->faults->count; i++) {
+        cau_text_flag(text, "--fault", again->faults->list[i]);
     }
     cau_text_printf(text, " --engine %s --seed %" PRIu64 " --run %" PRIu64,
                     engine_name(again->engine), again->seed, again->run);

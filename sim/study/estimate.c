@@ -130,9 +130,15 @@ static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct resu
     add_events(estimate, result, index);
     for (uint32_t i = 0; i < options->requirement_count; i++) {
         bool happened = sim_requirement_happened(&options->requirements[i], result);
+        uint32_t first = estimate->required[i].first;
         add(&estimate->required[i], happened, strata, index);
+        if (!sim_requirement_happened(&options->requirements[i], row)) {
+            estimate->required[i].first =
+                first; /* a replay would lack the pace that made it late */
+        }
         add(&estimate->possible[i], happened || result->unasked_out > 0, strata, index);
     }
+    sim_strikes_add(&estimate->strikes, row);
     estimate->took_node_out |= result->took_node_out;
     estimate->hides_failure |= result->hides_failure;
     estimate->unasked_out = MAX(estimate->unasked_out, result->unasked_out);
@@ -215,7 +221,7 @@ char *sim_estimate_replay(const struct sim_estimate_options *options, uint32_t r
 {
     struct sim_again again = options->again;
     CAU_TEXT(text);
-    if (again.scenario == NULL) {
+    if (again.scenario == NULL || run == SIM_NO_RUN) {
         return NULL;
     }
     again.engine = options->engine;
@@ -280,6 +286,7 @@ int sim_estimate_finish(struct sim_estimate *estimate, const struct sim_estimate
                         char **reterr_why)
 {
     sim_lengths_sort(&estimate->lengths);
+    sim_strikes_finish(&estimate->strikes, options->scenario);
     visit_counts(estimate, options->requirement_count, bound_count);
     estimate->stops = stops_find(&estimate->stop_counts, &estimate->strata.stats);
     return find_defect(estimate, options, reterr_why);

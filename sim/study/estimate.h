@@ -61,9 +61,10 @@ struct sim_estimate_options {
 struct sim_estimate {
     uint32_t runs; /* the plain ones */
     struct sim_strata strata;
-    uint32_t unasked_out;       /* the maximum over the runs; see struct result */
-    bool took_node_out;         /* in any run */
-    bool hides_failure;         /* likewise */
+    uint32_t unasked_out; /* the maximum over the runs; see struct result */
+    bool took_node_out;   /* in any run */
+    bool hides_failure;   /* likewise */
+    struct sim_strikes strikes;
     struct sim_lengths lengths; /* of the plain runs */
     struct sim_count events[CAMPAIGN_EVENTS], required[SIM_REQUIREMENTS_MAX];
     /* As `required`, but a run with a guessed placement counts as if the event happened. */
@@ -97,7 +98,7 @@ int sim_estimate_finish(struct sim_estimate *estimate, const struct sim_estimate
 /* Does the scenario have a fault, or anything that fails by chance? */
 bool sim_has_failures(const struct scenario *scenario);
 
-/* The command that replays a run, malloc'd; NULL: there is no file to name. */
+/* The command that replays a run, malloc'd; NULL for SIM_NO_RUN, or if no file can be named. */
 char *sim_estimate_replay(const struct sim_estimate_options *options, uint32_t run);
 
 /* The length that this share of the timed runs does not exceed; for 1, the longest of all. */

@@ -3,8 +3,12 @@
 
 #include "core/util/owned.h"
 #include "scenarios/format/coverage.h"
+#include "sim/world/chance.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
+
+#define LEAST_CHANCE 1e-7 /* of a fault in a run; a tenth of the lowest limit of a requirement */
 
 #define RECAPTURE ". Capture again, and then repeat your command with the new file"
 
@@ -50,6 +54,71 @@ bool sim_has_later_update(const struct scenario *scenario)
     return false;
 }
 
+void sim_strikes_add(struct sim_strikes *strikes, const struct result *result)
+{
+    strikes->runs++;
+    strikes->runs_with_fault += result->of[RESULT_FAULTS] > 0;
+    strikes->restarted |= result->of[RESULT_RESTARTS] > 0;
+    strikes->longest = MAX(strikes->longest, result->of[RESULT_LENGTH]);
+    for (uint32_t i = 0; i < RESULT_FAULT_BITS && result->missed_faults >> i != 0; i++) {
+        strikes->missed[i] += result->missed_faults >> i & 1;
+    }
+}
+
+/* Returns whether only chance has decided how often the fault struck. --assume adds no_return even
+ * to a scenario without restarts. */
+static bool is_left_to_chance(const struct scenario_fault *fault, const struct scenario *scenario,
+                              const struct sim_strikes *strikes)
+{
+    const struct scenario_when *when = &fault->when;
+    if (fault->recorded) {
+        return scenario->trace.offset == SIM_NEVER || scenario->trace.all.count == 0;
+    }
+    if (when->per != PER_NOTHING) {
+        return when->per != PER_RESTART || strikes->restarted || when->probability <= 0 ||
+               (fault->kind == FAULT_NO_RETURN && scenario->assumed != NULL && *scenario->assumed);
+    }
+    return when->repeats && !scenario_has_fixed_interval(fault) &&
+           (when->every.law == LAW_EXPONENTIAL ||
+            sim_chance_quantile(&when->every, LEAST_CHANCE) / 1000000 <= strikes->longest);
+}
+
+void sim_strikes_finish(struct sim_strikes *strikes, const struct scenario *scenario)
+{
+    strikes->runs_with_rarest = strikes->runs;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        uint32_t runs = fault->when.per ? 0 : strikes->runs - strikes->missed[result_fault_bit(i)];
+        if (runs < strikes->runs_with_rarest && !is_left_to_chance(fault, scenario, strikes)) {
+            strikes->rarest = fault;
+            strikes->runs_with_rarest = runs;
+        }
+    }
+}
+
+char *sim_describe_rarest_fault(const struct sim_strikes *strikes)
+{
+    const struct scenario_fault *fault = strikes->rarest;
+    const struct scenario_when *when = &fault->when;
+    bool by_interval = when->repeats && !when->per && !fault->recorded;
+    char at[CAU_UNIT_MAX];
+    CAU_TEXT(text);
+    cau_text_printf(&text, "the fault %s %s%s strikes in ", scenario_fault_words.list[fault->kind],
+                    fault->recorded         ? "of the failure trace"
+                    : by_interval           ? "with `every`"
+                    : when->per             ? "per restart"
+                    : when->at == SIM_NEVER ? "with `when`"
+                                            : "at ",
+                    when->at != SIM_NEVER ? cau_duration_write(when->at, at) : "");
+    if (strikes->runs_with_rarest > 0) {
+        return xasprintf("%sonly %" PRIu32, text.data, strikes->runs_with_rarest);
+    }
+    return xasprintf("%sno run; %s", text.data,
+                     by_interval ? "its first interval starts with the run, and " SCENARIO_RATE_HINT
+                                 : "its moment may not be part of the run, or its target may not "
+                                   "be running then");
+}
+
 enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_evidence evidence)
 {
     CAU_OWNED char *refusals = scenario_list_lacking_refusals(scenario);
@@ -70,6 +139,9 @@ enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_ev
     }
     if (evidence.outlasts_trace) {
         return SIM_MISSING_TRACE;
+    }
+    if (evidence.misses_fault) {
+        return SIM_MISSING_FAULT;
     }
     if (evidence.needs_rates && sim_lacks_rates(scenario)) {
         return SIM_MISSING_RATES;
@@ -216,6 +288,12 @@ static char *describe_refusals(const struct scenario *scenario)
                      refusals);
 }
 
+static char *describe_unstruck(const struct sim_strikes *strikes)
+{
+    CAU_OWNED char *fault = sim_describe_rarest_fault(strikes);
+    return xasprintf("runs with each fault, since %s", fault);
+}
+
 struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *detail,
                                         struct sim_gap gap, const struct scenario *scenario,
                                         struct sim_subject subject)
@@ -223,7 +301,6 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
     CAU_OWNED char *what = NULL;
     CAU_OWNED char *command = NULL;
     CAU_TEXT(name);
-    uint32_t nodes_out = gap.nodes_out;
     cau_text_word(&name, subject.name != NULL ? subject.name : "SCENARIO");
     const char *cluster = scenario->detection_guessed ? "--cib FILE --corosync-conf FILE"
                           : subject.live              ? name.data
@@ -263,14 +340,17 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
                        "nothing. Use a longer trace, set its `length`, or start nearer to the "
                        "window with --set start=TIME");
         break;
+    case SIM_MISSING_FAULT:
+        what = describe_unstruck(gap.strikes);
+        break;
     case SIM_MISSING_RATES:
     case SIM_MISSING_DURATIONS:
         return judge_assumptions(violated, shown, detail, gap, scenario, subject);
     case SIM_MISSING_PLACEMENTS:
-        what = describe_placements(scenario, nodes_out);
-        if (scenario_placement_can_be_asked(scenario, nodes_out)) {
+        what = describe_placements(scenario, gap.nodes_out);
+        if (scenario_placement_can_be_asked(scenario, gap.nodes_out)) {
             command = xasprintf("caucus capture %s --nodes-out %" PRIu32 " --out new.json", cluster,
-                                nodes_out);
+                                gap.nodes_out);
         }
         break;
     case SIM_MISSING_VOTES:

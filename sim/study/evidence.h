@@ -3,6 +3,7 @@
 #define SIM_EVIDENCE_H
 
 #include "sim/study/durations.h"
+#include "sim/study/stats/result.h"
 #include "sim/study/verdict.h"
 
 enum sim_missing {
@@ -13,6 +14,7 @@ enum sim_missing {
     SIM_MISSING_UPDATE,     /* see sim_has_later_rollback */
     SIM_MISSING_OUTCOMES,   /* see sim_has_later_update */
     SIM_MISSING_SUCCESSOR,  /* the verdict depends on a coordinator that the search leaves out */
+    SIM_MISSING_FAULT,      /* a fault of the scenario never struck */
     SIM_MISSING_RATES,      /* see sim_lacks_rates */
     SIM_MISSING_TRACE,      /* too many runs outlast the failure trace */
     SIM_MISSING_PLACEMENTS, /* see scenario_placement_is_unasked */
@@ -41,10 +43,33 @@ bool sim_has_later_rollback(const struct scenario *scenario);
  * only the simulations show that. */
 bool sim_has_later_update(const struct scenario *scenario);
 
+/* How often the scenario's faults struck in the runs of a study. Starts as all zero. */
+struct sim_strikes {
+    uint32_t runs, runs_with_fault, missed[RESULT_FAULT_BITS];
+    int64_t longest; /* run, ms */
+    bool restarted;
+    const struct scenario_fault *rarest; /* borrowed, or NULL; see sim_strikes_finish */
+    uint32_t runs_with_rarest;
+};
+void sim_strikes_add(struct sim_strikes *strikes, const struct result *result);
+
+/* Finds the fault that struck in the fewest runs. It skips random faults that could have struck:
+ * that they are rare is what the study measures. */
+void sim_strikes_finish(struct sim_strikes *strikes, const struct scenario *scenario);
+
+/* Returns a fault that struck in no run, or NULL. */
+static inline const struct scenario_fault *sim_unstruck_fault(const struct sim_strikes *strikes)
+{
+    return strikes->runs_with_rarest == 0 ? strikes->rarest : NULL;
+}
+
+/* Returns "the fault crash at 5h strikes in no run", with the likely reason; malloc'd. */
+char *sim_describe_rarest_fault(const struct sim_strikes *strikes);
+
 /* What the simulations behind one verdict have seen, and what that verdict depends on. */
 struct sim_evidence {
     bool took_node_out, ends_early, hides_failure, guessed_placements, fails_at_timeouts;
-    bool outlasts_trace;
+    bool outlasts_trace, misses_fault;
     bool about_quorum, about_outcome, needs_rates, needs_fencing;
 };
 
@@ -58,7 +83,8 @@ void sim_append_ignored_options(struct cau_text *text, const char *label,
 /* What is missing, and the figures for the command that supplies it. */
 struct sim_gap {
     enum sim_missing missing;
-    uint32_t nodes_out;             /* for SIM_MISSING_PLACEMENTS */
+    const struct sim_strikes *strikes; /* for SIM_MISSING_FAULT */
+    uint32_t nodes_out;                /* for SIM_MISSING_PLACEMENTS */
     struct sim_tolerance tolerance; /* for SIM_MISSING_DURATIONS and _RATES; may have no figures */
 };
 

@@ -37,6 +37,7 @@ void sim_judgement_clear(struct sim_judgement *judgement)
     free(judgement->detail);
     free(judgement->missing);
     free(judgement->command);
+    free(judgement->example);
     strv_clear(&judgement->not_covered);
     *judgement = (struct sim_judgement){0};
 }
@@ -61,6 +62,9 @@ void sim_judgement_put_json(struct json_writer *json, const struct sim_judgement
     }
     if (judgement->command != NULL) {
         json_put_string(json, "Command", judgement->command);
+    }
+    if (judgement->example != NULL) {
+        json_put_string(json, "Example", judgement->example);
     }
     if (judgement->not_covered.count > 0) {
         json_put_strings(json, "NotCovered", &judgement->not_covered);

@@ -17,6 +17,7 @@ struct sim_judgement {
     char *detail;  /* what the simulations found: "0 of 6000 runs, so less than 0.05 %" */
     char *missing; /* only if INCONCLUSIVE: "the failure rates of this cluster" */
     char *command; /* the shell command that supplies it, or NULL */
+    char *example; /* only for a FAIL: the shell command that shows such a run, or NULL */
     size_t
         conditions_at; /* for a PASS: where the figures in `detail` end and its conditions begin */
 
@@ -41,8 +42,8 @@ void sim_judgement_clear(struct sim_judgement *judgement);
 /* Appends "DETAIL. Missing: MISSING; run `COMMAND`". */
 void sim_judgement_append_reason(struct cau_text *text, const struct sim_judgement *judgement);
 
-/* Writes the members "Verdict" and "Detail", and "Missing", "Command" and "NotCovered" if there are
- * any. */
+/* Writes the members "Verdict" and "Detail", and "Missing", "Command", "Example" and "NotCovered"
+ * if there are any. */
 void sim_judgement_put_json(struct json_writer *json, const struct sim_judgement *judgement);
 
 #endif

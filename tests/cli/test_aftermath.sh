@@ -87,7 +87,7 @@ is '[.Rows[] | .ServiceLeftDown, .DowntimeSeconds]' '[1,null,1,null]'
 echo "no fault strikes after the run, unless the run has triggered it"
 scenario later '.faults = [{kind: "crash", nodes: ["node1", "node2"], at: "30m"},
     {kind: "crash", nodes: ["node1", "node2"], every: {uniform: {min: "20m", max: "40m"}}}]'
-ends 0 forecast later.json --runs 20 --require 'P(quorum_lost)<50%' --format json
+ends 0 forecast later.json --runs 20 --format json
 is '.Events.quorum_lost.Runs' 0
 scenario triggered '.faults = [{kind: "crash", nodes: ["node1", "node2"], when: {node: "node1", state: "Restarting", after: "2h"}}]'
 ends 0 forecast triggered.json --runs 20 --format json

@@ -25,7 +25,7 @@ verify verify --runs 10 --faults 1 --fault-kinds no_return
 tune tune --candidates 1 --runs 64 --held-out 100
 END
 expect_json tune/tune.json '.Recommended == null and .Current.Requirements[0].Verdict == "FAIL"'
-replay=$(jq -r .Text forecast/forecast.json | sed -n '/^Example/,$p' | sed '1s/^Example *caucus//')
+replay=$(jq -r .Text forecast/forecast.json | sed -n '/^Example/,/--run [0-9]/p' | sed '/--run [0-9]/q' | sed '1s/^Example *caucus//')
 eval "ends 0 $replay --out a"
 COLUMNS=50 ends 0 forecast shop.json --runs 10 --vary max_failed_nodes=0,1 --vary max_parallel_nodes=1,2
 want "a table is split to fit: $(cat out)" [ "$(wc -L <out)" -le 50 ]

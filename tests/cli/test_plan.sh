@@ -28,7 +28,7 @@ first_sheet() {
     sed '/<h2>The run in detail/,$d; s/<[^>]*>//g; s/&lt;/</g; s/&gt;/>/g; s/&#39;/'"'/g" "$1/index.html" >sheet
     want "the page shows a backquote" [ "$(grep -c '`' "$1/index.html")" = 0 ]
     awk '/^[^ ]/ { routine = /^(Order|Waits|Page) |^Searched   all/ } !routine && NF { print substr($0, 12) }' out |
-        tr -d '`' | tr -s ' ' | sed 's/^ //' | grep . >fields
+        tr -d '`\134' | tr -s ' ' | sed 's/^ //; s/ $//' | grep . >fields
     need 8 "lines of the screen" "$(wc -l <fields)"
     while IFS= read -r line; do contains_all sheet "$line"; done <fields
     contains_all sheet "$(jq -r .Digest "$1/plan.json")"

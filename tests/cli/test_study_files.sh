@@ -21,8 +21,9 @@ while read -r file filter command; do
     mv s.json hidden.json
     sh "first$number/cmd.sh" --out "again$number" </dev/null >out 2>err || :
     mv hidden.json s.json
-    jq -R -s -S "$filter" "first$number/$file" >expected
-    jq -R -s -S "$filter" "again$number/$file" >repeated
+    # The command for an example names the scenario where it was read.
+    jq -R -s -S "$filter" "first$number/$file" | sed 's/caucus simulate .* --engine//' >expected
+    jq -R -s -S "$filter" "again$number/$file" | sed 's/caucus simulate .* --engine//' >repeated
     need 3 "lines of $file" "$(wc -l <expected)"
     want "$command is not repeated: $(diff expected repeated) $(cat err)" cmp -s expected repeated
 done <<END

@@ -79,7 +79,7 @@ expect_json out '.Requirements[0] | (.Holds | not) and
     (.Case.Scenario.faults | length) == 2'
 ends 1 verify five.json --faults 1 --fault-kinds crash --require 'down:db<15s' --out found
 expect_wording out '^down:db<15s: FAIL: .*\[case-0[0-9].json\]'
-want "the earlier cases are gone" [ "$(find found -name 'case-*' | wc -l)" -eq \
+want "the earlier cases are gone" [ "$(find found -name 'case-*' ! -name case-00.json | wc -l)" -eq \
     "$(jq '[.Cases[], .Requirements[].Case] | length' found/verify.json)" ]
 
 # Two equal sites: the loss of either costs quorum whatever the run does, until there is a witness.

@@ -44,6 +44,14 @@ void forecast_output_assumptions(struct output *out, const struct scenario *scen
 /* Warns that a choice may depend on the moment of a fault, if the scenario fixes one. */
 void forecast_output_scripted_faults(struct output *out, const struct scenario *scenario);
 
+/* text.c: the events of enum campaign_event, and then the harms that are no event. */
+#define FORECAST_RISKS (CAMPAIGN_EVENTS + 3u)
+struct forecast_risk {
+    const struct sim_count *count;
+    const char *key, *phrase; /* in JSON; in the text, or NULL if other lines imply it */
+};
+struct forecast_risk forecast_risk_at(const struct sim_estimate *estimate, uint32_t index);
+
 /* Durations that stand for the others; SIM_NEVER: there is none. */
 struct forecast_usual {
     sim_nsec restart, install;

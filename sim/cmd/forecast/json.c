@@ -138,18 +138,27 @@ static void put_quorum(struct json_writer *json, const struct forecast_answer *a
     json_end(json);
 }
 
-static void put_risk(struct json_writer *json, const struct forecast_answer *answer)
+static void put_chances(struct json_writer *json, const char *key,
+                        const struct forecast_answer *answer, uint32_t first, uint32_t end)
 {
-    const struct sim_count *events = answer->forecast.estimate.events;
-    json_begin_object(json, "Events");
-    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        json_begin_object(json, campaign_event_words.list[i]);
-        json_put_uint(json, "Runs", events[i].hits);
-        json_put_raw(json, "Below", "%.3g", events[i].high);
-        json_put_raw(json, "Probability", "%.6g", events[i].probability);
+    json_begin_object(json, key);
+    for (uint32_t i = first; i < end; i++) {
+        struct forecast_risk risk = forecast_risk_at(&answer->forecast.estimate, i);
+        CAU_OWNED char *example = sim_estimate_replay(&answer->options, risk.count->first);
+        json_begin_object(json, risk.key);
+        json_put_uint(json, "Runs", risk.count->hits);
+        json_put_raw(json, "Below", "%.3g", risk.count->high);
+        json_put_raw(json, "Probability", "%.6g", risk.count->probability);
+        json_put_string(json, "Example", example);
         json_end(json);
     }
     json_end(json);
+}
+
+static void put_risk(struct json_writer *json, const struct forecast_answer *answer)
+{
+    put_chances(json, "Events", answer, 0, CAMPAIGN_EVENTS);
+    put_chances(json, "Harms", answer, CAMPAIGN_EVENTS, FORECAST_RISKS);
     json_begin_array(json, "Losses");
     for (uint32_t i = 0; i < answer->worst.loss_count; i++) {
         const struct forecast_loss *loss = &answer->worst.losses[i];

@@ -43,16 +43,6 @@ static void output_fields(struct output *out, const struct forecast_answer *answ
     forecast_output_strata(out, &answer->forecast.estimate);
 }
 
-/* Adds the command that replays a run which violates a requirement, if there is one. */
-static void output_example(struct output *out, const struct forecast_answer *answer)
-{
-    uint32_t run = required_failing_run(answer->required, &answer->forecast.estimate);
-    CAU_OWNED char *replay = run != UINT32_MAX ? sim_estimate_replay(&answer->options, run) : NULL;
-    if (replay != NULL) {
-        output_command(out, "Example", replay);
-    }
-}
-
 static void output_run_count(struct output *out, const struct forecast_answer *answer)
 {
     output_field(out, "Forecast", "from %" PRIu32 " simulated runs of cluster %s",
@@ -65,7 +55,6 @@ void forecast_output_text(struct output *out, const struct forecast_answer *answ
     required_output(out, answer->required, &answer->assessment);
     output_run_count(out, answer);
     output_fields(out, answer);
-    output_example(out, answer);
 }
 
 /* ---- the page ---- */
@@ -121,7 +110,6 @@ static void output_verdict_box(struct output *out, const struct forecast_answer 
         output_field(out, failures->list[i], "%s", failures->list[i + 1]);
     }
     required_output(out, answer->required, &answer->assessment);
-    output_example(out, answer);
     output_end_box(out);
 }
 

@@ -383,6 +383,21 @@ static const char *const risks[CAMPAIGN_EVENTS] = {
     [CAMPAIGN_NOT_ENDED] = "the run does not end",
 };
 
+struct forecast_risk forecast_risk_at(const struct sim_estimate *estimate, uint32_t index)
+{
+    const struct forecast_risk harms[FORECAST_RISKS - CAMPAIGN_EVENTS] = {
+        {&estimate->outdated_promoted, "outdated_promoted",
+         "writes are lost, because an outdated replica is promoted"},
+        {&estimate->lag_lost, "lag_lost",
+         "a failure of the primary loses its last writes, as it would without the run, because "
+         "replication is asynchronous"},
+        {&estimate->services_lost, "service_left_down", "a service is still down an hour later"}};
+    return index >= CAMPAIGN_EVENTS
+               ? harms[index - CAMPAIGN_EVENTS]
+               : (struct forecast_risk){&estimate->events[index], campaign_event_words.list[index],
+                                        risks[index]};
+}
+
 /* Durations alone can fail a node. What happens in every run has a line of its own, except for lost
  * writes. */
 static bool has_seen_risks(const struct sim_estimate *estimate)
@@ -419,6 +434,10 @@ void forecast_output_before(struct output *out, const struct sim_estimate *estim
             "%s of the runs outlast the failure trace, and so meet too few of its failures",
             format_count(&estimate->outlasts_trace, share));
     }
+    if (sim_unstruck_fault(&estimate->strikes) != NULL) {
+        CAU_OWNED char *unstruck = sim_describe_rarest_fault(&estimate->strikes);
+        output_field(out, "Warning", "%s", unstruck);
+    }
     if (estimate->down_before.probability <= 0) {
         return;
     }
@@ -443,32 +462,31 @@ void forecast_output_strata(struct output *out, const struct sim_estimate *estim
     }
 }
 
-static void say_risks(const struct answer *answer)
+static void say_risks(const struct answer *answer, const struct sim_estimate_options *options)
 {
     const struct sim_estimate *estimate = &answer->forecast->estimate;
     struct cau_text *text = answer->text;
     char share[MEASURE_TEXT_MAX];
     uint32_t count = 0;
-    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        if (risks[i] != NULL && estimate->events[i].probability > 0) {
-            cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" : "",
-                            format_count(&estimate->events[i], share), risks[i]);
+    CAU_OWNED char *example = NULL;
+    for (uint32_t i = 0; i < FORECAST_RISKS; i++) {
+        struct forecast_risk risk = forecast_risk_at(estimate, i);
+        if (risk.phrase == NULL || risk.count->probability <= 0) {
+            continue;
+        }
+        cau_text_item(text, "\n", "%s chance that %s", format_count(risk.count, share),
+                      risk.phrase);
+        if (i < CAMPAIGN_EVENTS) {
             append_without_earlier_faults(text, estimate, i);
         }
+        example = count++ == 0 ? sim_estimate_replay(options, risk.count->first) : example;
+        cau_text_printf(text, example != NULL ? " (run %" PRIu32 ")" : "", risk.count->first);
     }
-    const struct {
-        const struct sim_count *seen;
-        const char *what;
-    } harms[] = {
-        {&estimate->outdated_promoted, "writes are lost, because an outdated replica is promoted"},
-        {&estimate->lag_lost, "a failure of the primary loses its last writes, as it would without "
-                              "the run, because replication is asynchronous"},
-        {&estimate->services_lost, "a service is still down an hour later"}};
-    for (size_t i = 0; i < ARRAY_SIZE(harms); i++) {
-        if (harms[i].seen->probability > 0) {
-            cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" : "",
-                            format_count(harms[i].seen, share), harms[i].what);
-        }
+    if (example != NULL) {
+        end_field(answer, "Risk");
+        output_command(answer->out, "", example);
+    } else if (count > 0 && !streq(options->subject.name, "-")) {
+        cau_text_say(text, "\nwith --out DIR, each of these comes with a run that shows it");
     }
     if (count == 0) {
         cau_text_printf(text, "no failure in these runs, so less than %s with 95 %% confidence",
@@ -542,7 +560,7 @@ void forecast_output_run(struct output *out, const struct forecast_answer *answe
     forecast_output_waits(out, answer);
     say_errors(&fields);
     if (sim_has_failures(answer->scenario) || has_seen_risks(&answer->forecast.estimate)) {
-        say_risks(&fields);
+        say_risks(&fields, &answer->options);
     } else if (answer->forecast.order_count > 0) {
         /* `caucus run` has no --assume, and passes its scenario on standard input. */
         cau_text_printf(&text, "how often your nodes fail is not known; %s",

@@ -61,6 +61,10 @@ static void hide_scripted_faults(struct plan *plan)
     }
     plan->hidden_faults = scenario->fault_count - kept;
     scenario->fault_count = kept;
+    if (plan->question.out != NULL) {
+        cau_replace(&plan->question.saved_name, xasprintf("%s/scenario.json", plan->question.out));
+    }
+    plan->question.is_derived = plan->hidden_faults > 0 || plan->is_file || plan->captured != NULL;
 }
 
 /* Validates --skip against the findings that a capture has stored. */
@@ -111,7 +115,12 @@ static int load_scenario(struct plan *plan)
                                question->subject);
     }
     if (scenario->options.window_count > 0 && !has_start(question)) {
+        char now[32];
         scenario->start_ms = clock_wall_ms(); /* so that the page shows the next window */
+        CAU_OWNED char *setting = xasprintf("start=%s", cau_word_time(scenario->start_ms, now));
+        if ((code = sim_over_set(&question->over, NULL, setting)) != 0) { /* for the examples */
+            return code;
+        }
     }
     cau_options_note_warnings(PLAN_COMMAND, &scenario->options, scenario->plugin_count);
     return check_skipped_rules(plan);

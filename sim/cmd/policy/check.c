@@ -77,12 +77,15 @@ static int compare(struct checked_scenario *checked)
     if (rc != 0) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
-    const struct sim_evidence evidence = {.took_node_out = checked->change.took_node_out,
+    const struct sim_strikes *strikes = &checked->change.strikes;
+    const struct sim_evidence evidence = {.misses_fault = sim_unstruck_fault(strikes) != NULL,
+                                          .took_node_out = checked->change.took_node_out,
                                           .outlasts_trace = checked->change.outlasts_trace};
     bool less_safe = tune_change_count(&checked->change, TUNE_LESS_SAFE) > 0;
     checked->judgement = sim_judge_evidence(
         less_safe, true, less_safe ? "it is less safe" : "it was not found to be less safe",
-        (struct sim_gap){.missing = sim_find_missing(question->scenario, evidence)},
+        (struct sim_gap){.missing = sim_find_missing(question->scenario, evidence),
+                         .strikes = strikes},
         question->scenario, question_subject(question));
     return 0;
 }
@@ -96,6 +99,8 @@ static int check_scenario(struct checked_scenario *checked, uint32_t runs)
     question_choose_engine(question, checked->before, &options.engine, &note);
     checked->engine_note = cau_text_take(&note);
     options.runs = runs;
+    options.again.settings = checked->resets.list;
+    options.again.setting_count = checked->resets.count;
     checked->options = options;
     checked->options.runs = tune_change_runs(runs, options.engine);
     int code = compare(checked);

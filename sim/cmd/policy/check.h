@@ -11,6 +11,7 @@ struct checked_scenario {
     struct question question; /* borrows the command's; its scenario has the new policy */
     struct scenario *before;  /* with the old policy */
     struct cau_option_rows changed;
+    struct strv resets; /* settings that undo those of the scenario's options that do not apply */
     struct sim_requirements limits;
     bool fail_on_review;
 

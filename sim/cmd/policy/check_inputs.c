@@ -3,6 +3,7 @@
 #include "scenarios/format/file.h"
 #include "scenarios/format/profile.h"
 #include "sim/cmd/policy/check.h"
+#include "sim/cmd/vary/vary.h"
 
 #include <sys/stat.h>
 
@@ -188,6 +189,15 @@ static int read_scenario(const struct policy_check *check, struct checked_scenar
                         profile != NULL ? profile : "the given options", why);
     }
     code = question_load(question); /* for its checks and notes, and for the seed */
+    for (size_t i = 0; code == 0 && i < cau_option_count; i++) {
+        const struct cau_option *option = &cau_option_table[i];
+        bool follows = checked->resets.count > 0 && streq(option->name, "max_lost_nodes");
+        if (follows || !cau_option_equal(&question->scenario->options, &after->options, option)) {
+            CAU_OWNED char *value = vary_format_value(&after->options, option);
+            strv_addf(&checked->resets, "policy.%s=%s", option->name,
+                      streq(value, "default") ? "" : value);
+        }
+    }
     scenario_free(question->scenario);
     question->scenario = after;
     if (code != 0) {
@@ -242,6 +252,7 @@ void policy_check_clear(struct policy_check *check)
         scenario_free(checked->question.scenario);
         scenario_free(checked->before);
         free(checked->engine_note);
+        strv_clear(&checked->resets);
         tune_change_clear(&checked->change);
         sim_judgement_clear(&checked->judgement);
         sim_estimate_done(&checked->estimate);

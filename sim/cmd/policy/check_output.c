@@ -131,12 +131,17 @@ static void output_findings(struct output *out, const char *label, const struct 
                             enum tune_effect effect, uint32_t most)
 {
     STRV texts = {0};
+    const char *example = NULL;
     for (uint32_t i = 0; i < change->count; i++) {
         if (change->findings[i].effect == effect) {
-            strv_add(&texts, change->findings[i].text);
+            const char *run = tune_change_example(change, i); /* each ends with "--run N" */
+            strv_addf(&texts, run != NULL ? "%s (%s)" : "%s", change->findings[i].text,
+                      run != NULL ? strrchr(run, '-') + 1 : NULL);
+            example = example != NULL ? example : run;
         }
     }
     output_list(out, label, &texts, "\n", most - 1);
+    output_command(out, "Example", example);
 }
 
 static void output_changes(struct output *out, const struct checked_scenario *checked)
@@ -173,6 +178,7 @@ static void output_limits(struct output *out, const struct checked_scenario *che
         sim_judgement_append_reason(&reason, judgement);
         output_field(out, "Limits", "%s: %s: %s", checked->limits.texts[i],
                      sim_verdict_words[judgement->verdict], reason.data);
+        output_command(out, "", judgement->example);
     }
     if (met.size > 0) {
         output_field(out, "Limits", "%s: PASS", met.data);
@@ -303,6 +309,7 @@ static void put_findings(struct json_writer *json, const struct tune_change *cha
         json_put_raw(json, "Old", isfinite(finding->before) ? "%.10g" : "null", finding->before);
         json_put_raw(json, "New", isfinite(finding->after) ? "%.10g" : "null", finding->after);
         json_put_string(json, "Text", finding->text);
+        json_put_string(json, "Example", tune_change_example(change, i));
         json_end(json);
     }
     json_end(json);

@@ -136,10 +136,8 @@ static void add_counts(struct output *out, const struct request *request,
         output_cell(out, "%.2g .. %.2g", sim_round_bound(count->low, floor),
                     sim_round_bound(count->high, ceil));
     }
-    uint32_t run = required_failing_run(&request->required, estimate);
-    run = run == UINT32_MAX ? estimate->any.first : run;
-    if (run != UINT32_MAX) {
-        CAU_OWNED char *command = sim_estimate_replay(options, run);
+    if (request->assessment.verdict != SIM_FAIL) { /* a FAIL has its own */
+        CAU_OWNED char *command = sim_estimate_replay(options, estimate->any.first);
         output_command(out, "Example", command);
     }
 }

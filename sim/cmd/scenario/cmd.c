@@ -35,6 +35,8 @@ static void find_notes(struct strv *notes, const struct scenario *scenario)
                       "faults[%u].every: the risk accumulates until the next boot, also "
                       "while a run waits; for a share of the restarts use \"probability\": \"2%%\"",
                       i);
+        } else if (scenario_has_fixed_interval(fault)) {
+            strv_addf(notes, "faults[%u].every: the interval is fixed; " SCENARIO_RATE_HINT, i);
         }
     }
 }

@@ -404,8 +404,8 @@ void tune_output(struct output *out, const struct tune *tune, const char *flags,
                  "%" PRIu32 " candidates and %" PRIu64 " simulated runs of %s, seed "
                  "%" PRIu64 ", engine %s",
                  tune->count - 1, runs,
-                 tune->again.scenario != NULL ? tune->again.scenario : "the captured cluster",
-                 tune->again.seed, engine_name(tune->again.engine));
+                 tune->subject.live ? "the captured cluster" : tune->subject.name, tune->again.seed,
+                 engine_name(tune->again.engine));
     add_notes(out, tune);
     output_select(out, OUTPUT_PAGE);
     output_heading(out, "All measures and their limits");

@@ -186,7 +186,9 @@ static int give_answer(const struct request *request, struct verify_worst *worst
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
     question_choose_engine(question, question->scenario, &sample.engine, &notes);
-    sim_assess_findings(&assessment, &sample, worst);
+    struct sim_estimate_options search = sample;
+    search.again.scenario = NULL; /* the answer names its cases itself */
+    sim_assess_findings(&assessment, &search, worst);
     int code = required_sample(&assessment, &estimate, sample, COMMAND);
     if (code != 0) {
         return code;

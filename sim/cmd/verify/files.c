@@ -41,9 +41,14 @@ int verify_out_write(const struct question *question, const struct verify_answer
     char name[VERIFY_FILE_MAX];
     cau_output_remove(answer->out, CAU_OUTPUT_VERIFY_CASES | CAU_OUTPUT_VERIFY_PAGE);
     int code = question_write(question, VERIFY_JSON_FILE, json);
+    bool has_violation = false;
     for (uint32_t i = 0; code == 0 && i < answer->cases->count; i++) {
         CAU_OWNED char *scenario = verify_case_scenario(answer, i);
         code = inputs_save_file(question, verify_case_file(i, name), scenario);
+        if (code == 0 && !has_violation && answer->cases->list[i].requirement != UINT32_MAX) {
+            has_violation = true;
+            code = inputs_save_file(question, SIM_VIOLATION_FILE, scenario);
+        }
     }
     code = code != 0 ? code : inputs_save(question);
     return code != 0 ? code : verify_report_write(answer->out, true);

@@ -107,6 +107,9 @@ static void add_judgement(cJSON *list, const char *requirement,
     add_text(object, "Requirement", requirement);
     cJSON_AddBoolToObject(object, "Holds", judgement->verdict == SIM_PASS);
     add_text(object, "Verdict", sim_verdict_words[judgement->verdict]);
+    if (judgement->example != NULL) {
+        add_text(object, "Example", judgement->example);
+    }
     add_text(object, "Detail", judgement->detail);
     add_text(object, "Missing", judgement->missing);
     add_text(object, "Command", judgement->command);

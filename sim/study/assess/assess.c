@@ -81,7 +81,9 @@ int sim_assess_split(struct sim_estimate *estimate, uint32_t index, struct sim_r
     }
     options.counted = stats_stratified_share(count->by_stratum, &counted, SIM_CONFIDENCE);
     int rc = sim_rare_run(&options, ret, reterr_why);
+    uint32_t first = count->first;
     *count = sim_rare_count(ret);
+    count->first = first;
     return rc;
 }
 
@@ -158,7 +160,17 @@ static size_t describe_count(struct cau_text *text, const struct sim_requirement
     } else if (with_bounds) {
         cau_text_printf(text, ", so between %g%s and %g%s", low, unit, high, unit);
     }
+    const struct sim_strikes *strikes = &estimate->strikes;
+    bool passes = with_bounds && verdict == SIM_PASS;
+    if (passes && strikes->runs_with_fault > 0) {
+        cau_text_printf(text, "; faults strike in %" PRIu32 " of %" PRIu32 " runs",
+                        strikes->runs_with_fault, strikes->runs);
+    }
     size_t conditions_at = text->size;
+    if (passes && strikes->runs_with_rarest < strikes->runs / 2) {
+        CAU_OWNED char *rarest = sim_describe_rarest_fault(strikes);
+        cau_text_printf(text, "; %s of the runs", rarest);
+    }
     bool is_harm =
         requirement->event == CAMPAIGN_QUORUM_LOST || requirement->event == SIM_EVENT_DOWN;
     if (is_harm && estimate->no_quorum_before.probability > 0) {
@@ -187,6 +199,7 @@ static struct sim_evidence evidence_of(const struct sim_estimate_options *option
         .hides_failure = estimate->hides_failure,
         .outlasts_trace = covered < 1 && count->high < requirement->below &&
                           count->high >= requirement->below * covered,
+        .misses_fault = sim_unstruck_fault(&estimate->strikes) != NULL,
         .needs_rates = true,
         .about_quorum = requirement->event == CAMPAIGN_QUORUM_LOST,
         .about_outcome = result_is_outcome_event(requirement->event),
@@ -284,6 +297,9 @@ static struct sim_judgement judge_count(const struct sim_estimate_options *optio
                 options->requirements[index].event == CAMPAIGN_WRITES_LOST) &&
                !sim_can_lose_votes(options->scenario)) {
         cau_text_say(&detail, "; no node, link or witness fails at random in this scenario");
+    } else if (complete && verdict == SIM_PASS && options->scenario->fault_count > 0 &&
+               estimate->strikes.runs_with_fault == 0) {
+        cau_text_say(&detail, "; at their rates, the faults are too rare to strike in these runs");
     }
     sim_append_given_durations(&detail, complete ? "; with the given durations" : "",
                                options->scenario);
@@ -292,6 +308,27 @@ static struct sim_judgement judge_count(const struct sim_estimate_options *optio
                            options->scenario, options->subject);
     judgement.conditions_at = conditions_at;
     return judgement;
+}
+
+/* Returns the command for a run that violates a requirement (malloc'd), or NULL. The copies that
+ * splitting makes cannot be replayed, so it then looks among further runs. */
+static char *find_example(struct sim_estimate_options options, const struct sim_count *count,
+                          uint32_t index)
+{
+    uint32_t run = count->first;
+    bool searches =
+        options.again.scenario != NULL && count->roots > 0 && count->probability * COUNTED_MAX >= 1;
+    options.each = NULL;
+    for (uint32_t tried = 0; searches && run == SIM_NO_RUN && tried < 5 * COUNTED_MAX;
+         tried += options.runs) {
+        CAU_AT_END(sim_estimate_done) struct sim_estimate more;
+        CAU_OWNED char *why = NULL;
+        options.first_run += options.runs;
+        options.runs = SIM_BLOCK_RUNS;
+        searches = sim_estimate_make(&more, &options, &why) == 0;
+        run = more.required[index].first;
+    }
+    return sim_estimate_replay(&options, run);
 }
 
 int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estimate_options *options,
@@ -306,7 +343,7 @@ int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estima
         }
         struct sim_gap gap = {
             sim_find_missing(options->scenario, evidence_of(options, estimate, i)),
-            .nodes_out = estimate->unasked_out};
+            .strikes = &estimate->strikes, .nodes_out = estimate->unasked_out};
         struct probe probe = {*options, i};
         bool passes = sim_verdict_of(&estimate->required[i], one->below) == SIM_PASS;
         if (passes && gap.missing == SIM_MISSING_RATES) {
@@ -318,7 +355,11 @@ int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estima
                 gap.tolerance = sim_find_tolerance(options->scenario, holds_at_timeouts, &probe);
             }
         }
-        add_judgement(assessment, one, judge_count(options, estimate, i, gap));
+        struct sim_judgement judgement = judge_count(options, estimate, i, gap);
+        if (judgement.verdict == SIM_FAIL) {
+            judgement.example = find_example(*options, &estimate->required[i], i);
+        }
+        add_judgement(assessment, one, judgement);
     }
     return rc;
 }
@@ -362,6 +403,24 @@ static struct sim_judgement judge_without_simgrid(const struct sim_requirement *
         command.data);
 }
 
+/* Returns the commands that show a violation (malloc'd), or NULL. The search drops the faults of
+ * --fault except for bad updates, which `verify` cannot be given. */
+static char *describe_search(const struct sim_estimate_options *options, const char *requirement)
+{
+    struct sim_again again = options->again;
+    bool possible = again.scenario != NULL;
+    for (uint32_t i = 0; again.faults != NULL && i < options->scenario->update_count; i++) {
+        possible &= !scenario_update_is_bad(&options->scenario->updates[i]);
+    }
+    if (!possible) {
+        return NULL;
+    }
+    CAU_TEXT(text);
+    again.seed = options->seed;
+    sim_again_append_worst(&text, &again, requirement);
+    return cau_text_take(&text);
+}
+
 void sim_assess_findings(struct sim_assessment *assessment,
                          const struct sim_estimate_options *options,
                          const struct verify_worst *worst)
@@ -379,6 +438,9 @@ void sim_assess_findings(struct sim_assessment *assessment,
                                     found->missing, found->command));
             strv_add_all(&assessment->judgements[one->index].not_covered, &found->not_covered);
             assessment->judgements[one->index].conditions_at = found->conditions_at;
+        }
+        if (found->verdict == SIM_FAIL) {
+            assessment->judgements[one->index].example = describe_search(options, one->text);
         }
     }
 }

@@ -252,6 +252,11 @@ void sim_meter_read(struct sim_meter *meter, const struct sim_outcome *outcome, 
         ret->of[i] = RESULT_NONE;
     }
     read_outcome(outcome, ret);
+    for (uint32_t i = 0; i < outcome->fault_count; i++) {
+        const struct scenario_when *when = &scenario->faults[i].when;
+        bool missed = outcome->faults[i] == 0 && !when->per && when->every.law != LAW_EXPONENTIAL;
+        ret->missed_faults |= (uint64_t)missed << result_fault_bit(i);
+    }
     node_meter_read(&meter->nodes, scenario,
                     ret->of[RESULT_OUTCOME] == RESULT_FAILED && !sim_is_limit_exceeded(why), ret);
     ret->of[RESULT_STOP_REASON] =

@@ -134,9 +134,18 @@ extern const char *const result_outcome_words[RESULT_OUTCOMES]; /* "Succeeded", 
 
 #define RESULT_NONE (-1) /* a number that this run does not have */
 
+#define RESULT_FAULT_BITS 64u
+
+/* Returns a fault's bit in `missed_faults`. All later faults share the last one. */
+static inline uint32_t result_fault_bit(uint32_t fault)
+{
+    return fault < RESULT_FAULT_BITS ? fault : RESULT_FAULT_BITS - 1;
+}
+
 struct result {
     int64_t of[RESULT_COLUMNS];
     /* Not stored. */
+    uint64_t missed_faults; /* those that did not strike, except the ones with a constant chance */
     uint32_t worst_service; /* the index of the one that RESULT_WORST_DOWN is about, unless 0 ms */
     uint32_t down_too_long; /* a bit for each requirement on downtime whose event happened */
     uint32_t unasked_out;   /* the most nodes out when a placement that matters was guessed */

@@ -56,6 +56,8 @@ struct pair {
     struct side sides[SIDES];
     struct sim_estimate_options options;
     uint32_t first, end; /* the runs of the current block */
+    struct sim_strikes strikes;
+    uint32_t worse_run[MEASURES]; /* 1 + the first in which the new policy does more harm; or 0 */
     /* If the old side is a repaired version of the old policy; see simulate_pair. */
     struct scenario *repaired;
     double unrepaired_aborts;
@@ -120,6 +122,7 @@ static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct resul
     side->block[run - pair->first] = *result;
     side->past_trace += result->of[RESULT_PAST_TRACE] > 0;
     side->took_node_out |= result->took_node_out;
+    sim_strikes_add(&pair->strikes, result);
     sim_lengths_add(&side->lengths, (uint32_t)run, result);
     return true;
 }
@@ -132,6 +135,11 @@ static void add_block(struct pair *pair)
     for (enum measure measure = 0; measure < MEASURES; measure++) {
         tune_pairs_add(&old->pairs[measure], measure, after, before);
         tune_pairs_add(&new->pairs[measure], measure, before, after);
+        for (uint32_t i = 0; i < before.runs && pair->worse_run[measure] == 0; i++) {
+            if (measure_of(measure, &new->block[i]) > measure_of(measure, &old->block[i])) {
+                pair->worse_run[measure] = pair->first + i + 1;
+            }
+        }
     }
 }
 
@@ -415,6 +423,12 @@ static void compare_runs(const struct comparison *comparison)
                                   measure_format(measure, to, one),
                                   measure_format(measure, from, other)));
         }
+        const struct pair *pair = comparison->pair;
+        if (effect == TUNE_LESS_SAFE && measures[measure].unit == MEASURE_SHARE &&
+            pair->worse_run[measure] > 0) {
+            comparison->change->examples[measure] =
+                sim_estimate_replay(&pair->options, pair->worse_run[measure] - 1);
+        }
         add_finding(comparison->change, (struct tune_finding){measures[measure].key, effect,
                                                               to_json_unit(measure, from),
                                                               to_json_unit(measure, to), text});
@@ -502,6 +516,8 @@ static void list_findings(struct tune_change *ret, const struct pair *pair)
     compare_runs(&comparison);
     ret->placements = new->faults.tried;
     ret->took_node_out = new->took_node_out;
+    ret->strikes = pair->strikes;
+    sim_strikes_finish(&ret->strikes, pair->options.scenario);
     /* With random starts, a few runs outlast any trace. They only dilute a difference a little. */
     ret->outlasts_trace = MAX(old->past_trace, new->past_trace) > pair->options.runs / 20;
 }
@@ -593,6 +609,19 @@ void tune_change_clear(struct tune_change *change)
     while (change->count > 0) {
         free(change->findings[--change->count].text);
     }
+    for (enum measure measure = 0; measure < MEASURES; measure++) {
+        cau_replace(&change->examples[measure], NULL);
+    }
+}
+
+const char *tune_change_example(const struct tune_change *change, uint32_t finding)
+{
+    for (enum measure measure = 0; measure < MEASURES; measure++) {
+        if (streq(measures[measure].key, change->findings[finding].key)) {
+            return change->examples[measure];
+        }
+    }
+    return NULL;
 }
 
 uint32_t tune_change_count(const struct tune_change *change, enum tune_effect effect)

@@ -30,9 +30,11 @@ struct tune_finding {
 struct tune_change {
     struct tune_finding findings[TUNE_RISKS + 2 * BAD_KINDS + 4 + MEASURES]; /* the gravest first */
     uint32_t count;
-    uint64_t placements; /* single faults that were tried with the new policy */
-    bool took_node_out;  /* in any run of the new policy */
-    bool outlasts_trace; /* more than one in twenty does */
+    char *examples[MEASURES]; /* commands for runs in which the new policy is less safe, or NULL */
+    uint64_t placements;      /* single faults that were tried with the new policy */
+    bool took_node_out;       /* in any run of the new policy */
+    bool outlasts_trace;      /* more than one in twenty does */
+    struct sim_strikes strikes; /* under either policy */
 };
 
 /* Compares options->scenario with `before`, the same cluster under another policy. Uses the engine,
@@ -55,6 +57,9 @@ uint32_t tune_change_runs(uint32_t given, enum engine_id engine);
  * has one. Returns as tune_change_compare does. */
 int tune_change_find_loss(const struct sim_estimate_options *options, const struct scenario *before,
                           bool any_loss, char **ret_loss, char **reterr_why);
+
+/* Returns the command for a run that shows a finding, or NULL. */
+const char *tune_change_example(const struct tune_change *change, uint32_t finding);
 
 /* The number of findings with this effect. */
 uint32_t tune_change_count(const struct tune_change *change, enum tune_effect effect);

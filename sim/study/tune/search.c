@@ -324,8 +324,14 @@ static void assess(struct tune *tune, uint32_t index, bool quick)
 {
     struct tune_trial *trial = &tune->trials[index];
     struct scenario *scenario = tune_candidate_scenario(tune->space, &trial->candidate, &tune->why);
+    CAU_AT_END(sim_over_done) struct sim_over over = {0};
+    struct sim_again again = tune->again;
+    tune_candidate_settings(tune->space, &trial->candidate, &over);
+    again.settings = over.settings;
+    again.setting_count = over.count;
     const struct sim_estimate_options options = {.scenario = scenario,
                                                  .engine = tune->again.engine,
+                                                 .again = again,
                                                  .requirements = tune->required->sampled,
                                                  .requirement_count = tune->required->sampled_count,
                                                  .subject = tune->subject,

@@ -301,9 +301,9 @@ static void test_assumed_rates(void)
     assert_assumptions(
         scenario,
         "typical rates, not measured on this cluster: 0.5 % of restarts do not come back, 1 % of "
-        "installations fail, 1.2 % of runs have a bad update, each node crashes every 365d for "
-        "about 1h, the witness is unreachable every 30d for about 5m, the site link is down every "
-        "90d for about 5m");
+        "installations fail, 1.2 % of runs have a bad update, each node crashes once in 365d on "
+        "average for about 1h, the witness is unreachable once in 30d on average for about 5m, the "
+        "site link is down once in 90d on average for about 5m");
     CU_ASSERT_EQUAL(scenario->fault_count, 4);
     CU_ASSERT_DOUBLE_EQUAL(pow(1 - scenario->updates[0].failure, 10), 0.99, 1e-9);
     free(written(scenario, "bad-night"));
@@ -332,7 +332,7 @@ static void test_own_rates_win(void)
     CU_ASSERT_PTR_NULL(scenario_assumptions(plain));
     assert_assumptions(
         scenario, "bad-night rates, not measured on this cluster: 3 % of runs have a bad update, "
-                  "each node crashes every 7d for about 1h");
+                  "each node crashes once in 7d on average for about 1h");
     CU_ASSERT_EQUAL(scenario->fault_count, 3);
     CU_ASSERT(scenario->updates[0].failure == 0.3 && scenario->updates[1].failure == 0);
     scenario_free(plain);
