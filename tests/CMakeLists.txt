@@ -208,6 +208,7 @@ foreach(entry IN ITEMS
         cli.question=25 cli.reach_verdicts_short=10 cli.remove=30 cli.remove_refusals=20 cli.replication=20
         cli.replication_local=10 cli.restored_cib=30 cli.resume_startup=20 cli.role_schedule=30
         cli.rollback_lost_record=10 cli.rollback_partial=20 cli.selection=20 cli.shared_cib=20 cli.side_effects=30 cli.stop_waiting=10
+        cli.example_runs=20
         cli.wrong_inputs=10 golden.engines=20 golden.seeds=20 manual.real_output=20 plugin.apt=60 plugin.audit_apt=20
         plugin.audit_dnf=90 plugin.cases_apt=10 plugin.default_layouts=20 plugin.edits=50 plugin.effect_apt=20
         plugin.full_boot=20 plugin.like_apt_autoremove=20 plugin.like_apt_upgrade=30 plugin.old_kernels=30
