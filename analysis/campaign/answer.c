@@ -35,9 +35,6 @@ static void append_choice(struct cau_text *text, const struct report *report)
                 : "Choose ");
         choice_append_explanation(text, choice, NULL);
     }
-    choice_append_rejection(text, choice);
-    choice_append_price(text, choice);
-    choice_append_worst_case(text, choice);
     if (unsafe > 0) {
         cau_text_printf(text, " Safety violations rule out %zu of the %zu rows.", unsafe, count);
     }
@@ -322,7 +319,12 @@ static void append_grounds(struct cau_text *text, const struct report *report)
         has_current |= report->candidates[i].preferred;
     }
     if (!report->by_case) {
+        CAU_TEXT(price);
         choice_append_gains(&gains, &report->choice);
+        choice_append_rejection(&price, &report->choice);
+        choice_append_price(&price, &report->choice);
+        choice_append_worst_case(&price, &report->choice);
+        cau_text_printf(text, price.size > 0 ? "%s\n" : "", price.data);
     }
     for (char *rest = gains.data; *rest != '\0';) {
         cau_text_printf(text, "Gain of %s\n", strsep(&rest, "\n"));

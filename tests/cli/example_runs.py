@@ -151,6 +151,23 @@ def forecast(study: Study) -> Iterator[Claim]:
         study.ask(f"forecast {subject}", "--runs=40", *study.flags, *fault, *study.requirements(0.1)))
 
 
+def vary(study: Study) -> Iterator[Claim]:
+    study.write("other.json", study.make_scenario())
+    axis = study.random.choice(["max_failed_nodes=0,1", "reboot_timeout_minutes=5,20", "nodes[*].boot=20s,3m",
+                                "scenario=other.json"])
+    subject = "- --out saved <s.json" if study.random.random() < 0.2 else "s.json"
+    answer = study.ask(f"forecast {subject}", "--runs=30", "--vary", axis, *study.flags, *study.requirements(0))
+    for row in answer["Rows"]:
+        yield from requirement_claims(row["Requirements"])
+        yield from share_claims(row)
+
+
+def share_claims(row: Json) -> Iterator[Claim]:
+    shares = {key: row[key] or 0 for key in ("WritesLost", "QuorumLost", "ServiceLeftDown")}
+    shares["Aborted"] = 1 - row["Finishes"]
+    yield from ((key, row["Examples"][key]) for key, share in shares.items() if share > 1e-9)
+
+
 def plan(study: Study) -> Iterator[Claim]:
     # A plan leaves out scripted faults, so only its saved scenario gives the same runs.
     out = ["--out=saved"] if any("at" in fault for fault in study.scenario["faults"]) else []
@@ -190,14 +207,12 @@ def campaign(study: Study) -> Iterator[Claim]:
                               "factors": [{"name": "x", **factor}]})
     study.shell("caucus campaign plan.json --out 'a study' --jobs 1")
     for row in study.ask("campaign report", "a study")["Rows"]:
-        shares = {key: row[key] or 0 for key in ("WritesLost", "QuorumLost", "ServiceLeftDown")}
-        shares["Aborted"] = 1 - row["Finishes"]
-        yield from ((key, row["Examples"][key]) for key, share in shares.items() if share > 1e-9)
+        yield from share_claims(row)
 
 
 # A study's number selects its command. The quick ones come more often.
-STUDIES = [forecast, validate, campaign, forecast, check, validate, forecast, campaign, validate, plan, forecast,
-           validate, campaign, forecast, check, validate, tune]
+STUDIES = [forecast, validate, campaign, vary, check, validate, forecast, campaign, validate, plan, forecast,
+           vary, campaign, forecast, check, validate, tune]
 
 
 def run_study(number: int, programs: str) -> tuple[Counter[str], list[str]]:
