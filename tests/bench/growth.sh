@@ -2,8 +2,9 @@
 # growth.sh CAUCUS [LIMIT [COMMAND]] - how the CPU time of each command grows with ten times the nodes, the resources
 # or the updates. Prints a table in Markdown.
 #
-# The usual size is 4 nodes, 10 resources and 30 updates; a saved CIB has 3 nodes and 20 resources, and no updates. Each
-# cell is one run with one job, and includes all child processes. It is ended after LIMIT seconds of CPU time [20].
+# The usual size is 4 nodes, 10 resources and 30 updates, with random durations; a saved CIB has 3 nodes and 20 resources,
+# and no updates, so that column does not apply to it. Each cell is one run with one job, and includes all child processes.
+# At the larger sizes it is ended after LIMIT seconds of CPU time [20].
 # COMMAND is a regular expression that selects rows. Fails if a command ends with an error.
 set -euo pipefail
 [[ $# -ge 1 && $# -le 3 ]] || { echo "usage: tests/bench/growth.sh CAUCUS [LIMIT [COMMAND]]" >&2; exit 64; }
@@ -20,7 +21,8 @@ generate() {
     jq -n --argjson nodes "$2" --argjson resources "$3" --argjson updates "$4" '{caucus: 1, cluster: {name: "c"},
         nodes: [range($nodes) | {name: "n\(.)"}],
         roles: [range($resources) | {name: "r\(.)", node: "n\(. % $nodes)"}],
-        updates: [range($updates) | {id: "p\(.)", restart: (. == 0), install: "\(1 + . % 5)s"}]}' >"$tmp/$1/cluster.json"
+        updates: [range($updates) | {id: "p\(.)", restart: (. == 0), install: "\(1 + . % 5)s"}]}' |
+        jq -f "$top/tests/bench/calibrated.jq" >"$tmp/$1/cluster.json"
     jq -n '{campaign: 1, scenario: "cluster.json", runs: 200, assume: "typical",
         factors: [{name: "limit", path: "policy.max_failed_nodes", values: [0, 1, 2]}]}' >"$tmp/$1/study.json"
     [ $# = 4 ] || sh "$top/tests/cli/capture/large.sh" "$5" "$6" >"$tmp/$1/cib.xml"
@@ -32,13 +34,13 @@ seconds_so_far() {
         { sub(/.*\) /, "") } $4 == session { sum += $12 + $13 + $14 + $15 } END { print int(sum / ticks) }' || true
 }
 
-# measure ARGUMENT...: prints one cell. `ulimit -t` would limit each process, and not their sum.
+# measure ARGUMENT...: prints one cell of the column $size. `ulimit -t` would limit each process, and not their sum.
 measure() {
     local code=0
     rm -rf out
     setsid /usr/bin/time -q -o time -f '%U %S' "$caucus" "$@" >log 2>&1 </dev/null &
     session=$!
-    while kill -0 "$session" 2>/dev/null && [ "$(seconds_so_far)" -lt "$limit" ]; do sleep 0.5; done
+    while kill -0 "$session" 2>/dev/null && [[ $size = usual || $(seconds_so_far) -lt $limit ]]; do sleep 0.5; done
     ! kill -KILL -- "-$session" 2>/dev/null || code=limit
     wait "$session" 2>/dev/null || [ $code = limit ] || code=$?
     session=
@@ -61,7 +63,7 @@ while IFS=: read -r name command; do
     printf '| %s |' "$name"
     for size in usual nodes resources updates; do
         cd "$tmp/$size"
-        if [[ $command == *cib.xml && ! -e cib.xml ]]; then printf ' |'; else measure "${arguments[@]}"; fi
+        if [[ $command == *cib.xml && ! -e cib.xml ]]; then printf ' n/a |'; else measure "${arguments[@]}"; fi
     done
     echo
 done <<'END'

@@ -13,7 +13,8 @@ while read -r nodes updates options; do
         cluster: {name: "c", quorum: {witness: {algorithm: "ffsplit"}}},
         nodes: [range($nodes) | {name: "n\(.)", site: ["a", "b"][. % 2]}],
         roles: [range($nodes) | {name: "r\(.)", node: "n\(.)"}],
-        updates: [range($updates) | {id: "p\(.)", restart: (. == 0), install: "2s"}]}' >"$tmp/cluster.json"
+        updates: [range($updates) | {id: "p\(.)", restart: (. == 0), install: "2s"}]}' |
+        jq -f "$(dirname "$0")/calibrated.jq" >"$tmp/cluster.json"
     /usr/bin/time -o "$tmp/time" -f '%U %S %M' script --quiet --return --log-timing "$tmp/delays" \
         --command "${1@Q} plan $tmp/cluster.json --out $tmp/plan $options" "$tmp/screen" >/dev/null </dev/null
     awk -v nodes="$nodes" -v name="$updates updates $options" -v delay="$(awk '{ print $1; exit }' "$tmp/delays")" \

@@ -13,8 +13,7 @@ export LC_ALL=C
 status=0
 
 "$caucus" scenario new --nodes 12 --sites 2 --witness --database | sed '/^ *\/\//d' >"$tmp/fixed.json"
-jq '.nodes[].boot = {lognormal: {median: "90s", sigma: 0.25}} | .updates[0].install = {lognormal: {median: "3m", sigma: 0.3}}' \
-    "$tmp/fixed.json" >"$tmp/random.json"
+jq -f "$(dirname "$0")/calibrated.jq" "$tmp/fixed.json" >"$tmp/random.json"
 
 # timed CODE ARGUMENT...: prints the CPU time of a command, which must exit with that code.
 timed() {

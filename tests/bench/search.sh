@@ -25,7 +25,8 @@ long_wait() {
     jq -n '{caucus: 1, cluster: {name: "c", quorum: {two_node: true}}, nodes: 2,
         roles: [range(2) | {name: "db\(.)", service: "db", node: "node\(. + 1)", promotable: true, promoted: (. == 0),
                             monitor: "1m", timeout: "3h"}],
-        updates: [{id: "kernel", restart: true, install: "1m"}]}' >"$tmp/healthy.json"
+        updates: [{id: "kernel", restart: true, install: "1m"}]}' |
+        jq -f "$(dirname "$0")/calibrated.jq" >"$tmp/healthy.json"
     jq '.roles[1].score = -1000000' "$tmp/healthy.json" >"$tmp/behind.json"
     for _ in 1 2 3 4 5; do
         timed healthy "$caucus" plan "$tmp/healthy.json"

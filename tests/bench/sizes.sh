@@ -14,9 +14,10 @@ export LC_ALL=C
 sh "$top/tests/cli/capture/large.sh" 16 100 >"$tmp/large.xml"
 for count in 100 1000; do
     cluster='caucus: 1, cluster: {name: "c"}, nodes: [range(1; 17) | {name: "n\(.)"}]'
-    jq -n "{$cluster, updates: [range($count) | {id: \"u\\(.)\", install: \"1s\", restart: (. == 0)}]}" >"$tmp/updates$count.json"
-    jq -n "{$cluster, updates: [{id: \"u\", restart: true}], roles: [range($count) | {name: \"r\\(.)\", node: \"n1\"}]}" \
-        >"$tmp/roles$count.json"
+    jq -n "{$cluster, updates: [range($count) | {id: \"u\\(.)\", install: \"1s\", restart: (. == 0)}]}" |
+        jq -f "$(dirname "$0")/calibrated.jq" >"$tmp/updates$count.json"
+    jq -n "{$cluster, updates: [{id: \"u\", restart: true}], roles: [range($count) | {name: \"r\\(.)\", node: \"n1\"}]}" |
+        jq -f "$(dirname "$0")/calibrated.jq" >"$tmp/roles$count.json"
 done
 
 timed() { # NAME COMMAND...

@@ -18,7 +18,8 @@ export LC_ALL=C
 status=0
 
 # The scenario comes from the older program, so that both can read it.
-"${old:-$caucus}" scenario new --nodes 12 --sites 2 --witness --database >"$tmp/metro.json"
+"${old:-$caucus}" scenario new --nodes 12 --sites 2 --witness --database | sed '/^ *\/\//d' |
+    jq -f "$(dirname "$0")/calibrated.jq" >"$tmp/metro.json"
 
 # run NAME COMMAND...: appends its wall time, CPU time and peak memory to the file NAME. Exit code 1 is a verdict.
 run() {

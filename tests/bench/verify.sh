@@ -2,8 +2,7 @@
 # verify.sh CAUCUS [ROUNDS] - what the single faults of `caucus verify` cost on 8 nodes at two sites: CPU time, the
 # gain of a second process, memory against the number of pairs, and the time until the first line of progress.
 # CAPTURED names a further scenario to time, such as the capture of tests/cli/capture/large.sh 16 100.
-# OLD names another build to compare with; both then run at once on one processor. The durations are fixed, so nearly
-# all of the time goes to one timing.
+# OLD names another build to compare with; both then run at once on one processor.
 set -euo pipefail
 [ $# -ge 1 ] || { echo "usage: tests/bench/verify.sh CAUCUS [ROUNDS]" >&2; exit 64; }
 "$(dirname "$0")/build.sh" "$1" ${OLD:+"$OLD"}
@@ -13,7 +12,7 @@ trap 'rm -rf "$tmp"' EXIT
 export LC_ALL=C
 jq -n '{caucus: 1, cluster: {name: "c", quorum: {witness: {algorithm: "ffsplit"}}}, sites: [{name: "a"}, {name: "b"}],
     nodes: [range(8) | {name: "n\(.)", site: ["a", "b"][. % 2]}], roles: [range(8) | {name: "r\(.)", node: "n\(.)"}],
-    updates: [{id: "kernel", restart: true}, {id: "lib"}]}' >"$tmp/eight.json"
+    updates: [{id: "kernel", restart: true}, {id: "lib"}]}' | jq -f "$(dirname "$0")/calibrated.jq" >"$tmp/eight.json"
 
 # measure NAME ARGUMENT...: sets wall, cpu, memory (kB of the largest process) and runs.
 measure() {
