@@ -7,6 +7,8 @@
 #include "sim/cmd/required.h"
 #include "sim/run/stage.h"
 
+#include <malloc.h>
+
 static int print_topic(char **argv)
 {
     cau_wrap_stream(&stdout);
@@ -49,6 +51,11 @@ enum engine_id sim_default_engine(void)
 
 int main(int argc, char **argv)
 {
+#ifdef M_TRIM_THRESHOLD
+    /* Each run frees what the next one allocates, and new pages from the kernel are slow. */
+    mallopt(M_MMAP_THRESHOLD, 32 << 20);
+    mallopt(M_TRIM_THRESHOLD, 64 << 20);
+#endif
     cau_talk_begin();
     cau_run_count_enable();
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
