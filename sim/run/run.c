@@ -311,6 +311,31 @@ static uint32_t plan_owner(const struct scenario *s, uint32_t coordinator)
     return coordinator;
 }
 
+static int make_plan(struct sim_play *play, uint32_t coordinator, char **reterr_why)
+{
+    const struct scenario *s = play->scenario;
+    struct scenario_plan *plan = &play->plans->of[coordinator];
+    int rc = (play->options.quiet ? scenario_plan_init_quiet : scenario_plan_init)(
+        plan, s, plan_owner(s, coordinator), play->options.seed, reterr_why);
+
+    /* An automatic rollback gets the estimates of its update. */
+    if (rc >= 0 && !s->coordinators[coordinator].automatic) {
+        sim_turns_estimate(plan, plan_owner(s, coordinator), play->options.engine);
+    }
+    return rc;
+}
+
+void sim_play_schedule_start(struct sim_play *play, uint32_t coordinator)
+{
+    char *why = NULL;
+
+    scenario_plan_done(&play->plans->of[coordinator]);
+    if (make_plan(play, coordinator, &why) < 0) {
+        abort(); /* the same options were accepted when the run began */
+    }
+    sim_world_schedule_start(play->stage.world, coordinator);
+}
+
 static int make_plans(struct sim_play *play, size_t *ret_progress_max, char **reterr_why)
 {
     const struct scenario *s = play->scenario;
@@ -320,18 +345,13 @@ static int make_plans(struct sim_play *play, size_t *ret_progress_max, char **re
     play->plans->users = 1;
     *ret_progress_max = 0;
     for (uint32_t c = 0; c < s->coordinator_count; c++) {
-        struct scenario_plan *plan = &play->plans->of[c];
-        int rc = (play->options.quiet ? scenario_plan_init_quiet : scenario_plan_init)(
-            plan, s, plan_owner(s, c), play->options.seed, reterr_why);
+        int rc = make_plan(play, c, reterr_why);
 
         if (rc < 0) {
             return rc;
         }
         play->plans->count++;
-        if (!s->coordinators[c].automatic) { /* that gets the estimates of its update */
-            sim_turns_estimate(plan, plan_owner(s, c), play->options.engine);
-        }
-        size_t size = cau_progress_max(&plan->plan);
+        size_t size = cau_progress_max(&play->plans->of[c].plan);
         if (size > *ret_progress_max) {
             *ret_progress_max = size;
         }

@@ -125,6 +125,10 @@ sim_nsec sim_play_finish(struct sim_play *play, sim_nsec faults_end);
 /* Lets a resuming coordinator copy its predecessor's state instead of replaying a journal. Call it
  * before time passes, and only for a quiet run in which no coordinator dies within a turn. */
 void sim_play_skip_journals(struct sim_play *play);
+
+/* Lets a coordinator that has not started yet do so as the scenario says now, though with the same
+ * options as before. This renews its plan, which all copies of the run share. */
+void sim_play_schedule_start(struct sim_play *play, uint32_t coordinator);
 /* Lets time pass up to and including `until`, whether or not a coordinator is still at work. */
 void sim_play_until(struct sim_play *play, sim_nsec until);
 /* Of a quiet one without an onlooker. What was lent to the original is lent to the copy. */

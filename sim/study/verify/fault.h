@@ -47,7 +47,6 @@ enum verify_successor {
     VERIFY_BY_JOURNAL,
     VERIFY_AT_ONCE,
     VERIFY_AFTER_EXPIRY,
-    VERIFY_SUCCESSORS
 };
 
 struct verify_kind_info {

@@ -5,17 +5,21 @@
 
 /* Where the measures of an equivalent run are kept, or NULL if there is none. */
 static struct verify_measures *find_equivalent(struct verify_space *space,
-                                               const struct verify_fault *fault)
+                                               const struct verify_placement *placement)
 {
-    const struct verify_moments *plain = &space->plain.moments;
+    const struct verify_fault *fault = &placement->faults[placement->count - 1];
+    bool is_single = placement->count == 1;
+    const struct verify_moments *course = is_single ? &space->plain.moments : &space->drawn.moments;
+    struct verify_measures *unharmed = is_single ? &space->judge.planned : &space->drawn_measures;
     sim_nsec end = fault->lasts == SIM_NEVER ? SIM_NEVER : fault->when.at + fault->lasts;
-    for (uint32_t i = 0; i < plain->write_count; i++) {
-        const struct verify_write *write = &plain->writes[i];
+    for (uint32_t i = 0; i < course->write_count; i++) {
+        const struct verify_write *write = &course->writes[i];
         if (write->node == fault->target && write->to >= fault->when.at && write->from <= end) {
-            return end == SIM_NEVER && write->from > fault->when.at ? &space->full_disk[i] : NULL;
+            bool fails_it = end == SIM_NEVER && write->from > fault->when.at;
+            return is_single && fails_it ? &space->full_disk[i] : NULL;
         }
     }
-    return end == SIM_NEVER || end <= space->judge.planned.end ? &space->judge.planned : NULL;
+    return end == SIM_NEVER || end <= unharmed->end ? unharmed : NULL;
 }
 
 static void copy(struct verify_measures *to, const struct verify_measures *from, uint32_t services)
@@ -27,7 +31,7 @@ static void copy(struct verify_measures *to, const struct verify_measures *from,
 void verify_run_full_disk(struct verify_space *space, const struct verify_placement *placement,
                           struct verify_measures *ret)
 {
-    struct verify_measures *known = find_equivalent(space, &placement->faults[0]);
+    struct verify_measures *known = find_equivalent(space, placement);
     uint32_t services = space->base.scenario.service_count;
     uint64_t extensions;
     if (known != NULL && known->down != NULL && known->violation[0] == '\0') {

@@ -11,8 +11,9 @@
 #define STOPS_MAX   512u
 #define STOPS_BYTES (64u << 20)
 
-/* A trial that has met so many unknown states is on a path of its own. */
-#define MISSES_MAX           2u
+/* A trial that has met so many unknown states is on a path of its own. Paths differ for a few turns
+ * even so, until the run's deadline for the node that is down has passed. */
+#define MISSES_MAX           5u
 /* On its way to the end it records more of them, since the next fault may strike turns later. */
 #define REMAINDERS_PER_TRIAL 12u
 
@@ -313,16 +314,27 @@ static struct verify_remainder *next_state(struct verify_trial *trial)
     return NULL;
 }
 
-bool verify_reuse_finish(struct verify_reuse *reuse, struct verify_trial *trial, bool extends,
-                         struct verify_measures *ret)
+/* The state at the last stop of the trunk, with the time that its fault still had to last. */
+static struct verify_remainder *state_at_last_stop(const struct verify_reuse *reuse,
+                                                   const struct verify_trial *trial,
+                                                   const struct verify_fault *fault)
 {
-    struct verify_remainder *unknown[REMAINDERS_PER_TRIAL], *state = NULL;
-    uint32_t misses = 0;
-    if (extends) {
-        state = reuse->last_stop;
-        reuse->last_stop = NULL;
+    struct verify_remainder *state =
+        xmemdup(reuse->last_stop, 1, sizeof *state + totals_size(trial));
+    if (fault->lasts != SIM_NEVER) {
+        sim_digest_add_number(&state->digest, fault->when.at + fault->lasts - state->totals[TIME]);
     }
-    state = state != NULL ? state : next_state(trial);
+    return state;
+}
+
+bool verify_reuse_finish(struct verify_reuse *reuse, struct verify_trial *trial,
+                         const struct verify_fault *fault, struct verify_measures *ret)
+{
+    struct verify_remainder *unknown[REMAINDERS_PER_TRIAL];
+    uint32_t misses = 0;
+    bool has_stop = fault != NULL && reuse->last_stop != NULL;
+    struct verify_remainder *state =
+        has_stop ? state_at_last_stop(reuse, trial, fault) : next_state(trial);
     while (state != NULL && !finish_early(reuse, state, trial, ret)) {
         unknown[misses++] = state;
         state = misses < REMAINDERS_PER_TRIAL ? next_state(trial) : NULL;

@@ -2,7 +2,7 @@
  * (sim/world/digest.h). If an earlier trial has been in that state, at whatever time, this one adds
  * the time and the downtime that followed there:
  *
- * - up to the end of the run, once its fault is over or permanent;
+ * - up to the end of the run, if its fault is over, is permanent, or ends just as much later;
  * - otherwise up to the last turn before its fault ends. It then continues from a snapshot of the
  *   earlier trial, and the difference between their clocks is its `shift`. */
 #ifndef VERIFY_REUSE_H
@@ -29,10 +29,10 @@ bool verify_trial_digest(const struct verify_trial *trial, struct sim_digest *re
 void verify_reuse_advance(struct verify_reuse *reuse, struct verify_trial *trial,
                           struct verify_variant *variant, const struct verify_fault *fault);
 
-/* As verify_trial_finish. `extends`: the trial is a copy of the one that was advanced last, and its
- * fault has been made permanent. Returns false, and nothing to free, if the trial has continued
+/* As verify_trial_finish. `fault` is NULL unless the trial continues the one that was advanced
+ * last; it may be permanent now. Returns false, and nothing to free, if the trial has continued
  * from another one's snapshot and the checker has then looked at that one's past. */
-bool verify_reuse_finish(struct verify_reuse *reuse, struct verify_trial *trial, bool extends,
-                         struct verify_measures *ret);
+bool verify_reuse_finish(struct verify_reuse *reuse, struct verify_trial *trial,
+                         const struct verify_fault *fault, struct verify_measures *ret);
 
 #endif

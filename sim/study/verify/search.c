@@ -88,7 +88,8 @@ static void evaluate(const struct verify_search *search, struct verify_id id,
         idle = &space->idle[fault];
     }
     bool is_final = search->faults == 1 && id.faults == 1; /* no further fault is added to it */
-    if (is_final && placement.faults[0].kind == VERIFY_DISK_FULL) {
+    bool needs_size = !is_final && id.faults <= 1;
+    if (!needs_size && placement.faults[id.faults - 1].kind == VERIFY_DISK_FULL) {
         verify_run_full_disk(space, &placement, &measures);
     } else if (!is_final || !verify_skip_migrating(space, &placement.faults[0], &measures)) {
         verify_space_run(space, &placement, &measures, &row->extensions);

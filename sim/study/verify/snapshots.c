@@ -24,9 +24,41 @@ void verify_snapshots_clear(struct verify_snapshots *snapshots)
 {
     drop_trunk(snapshots);
     verify_reuse_clear(&snapshots->reuse);
-    for (uint32_t i = 0; i < VERIFY_SUCCESSORS; i++) {
-        drop(&snapshots->by_successor[i]);
+    drop(&snapshots->by_spare[false]);
+    drop(&snapshots->by_spare[true]);
+}
+
+/* Renews the snapshot's variant, and begins a run of all faults but the last in `ret`. */
+static void begin(struct verify_snapshot *snapshot, const struct verify_base *base, uint64_t seed,
+                  const struct verify_placement *placement, bool unchecked,
+                  struct verify_trial *ret)
+{
+    char *why = NULL;
+    drop(snapshot);
+    verify_variant_init(&snapshot->variant, base, placement, VERIFY_WITH_SPARE);
+    if (!(unchecked ? verify_trial_begin_unchecked
+                    : verify_trial_begin)(ret, &snapshot->variant.scenario, seed, &why)) {
+        abort(); /* the same options have been accepted for the run without faults */
     }
+    sim_play_skip_journals(ret->run.play);
+    snapshot->exists = true;
+    snapshot->at = 0;
+}
+
+void verify_snapshots_begin(struct verify_snapshots *snapshots, const struct verify_base *base,
+                            uint64_t seed, const struct verify_placement *placement,
+                            struct verify_trial *ret)
+{
+    struct verify_snapshot *snapshot = &snapshots->by_spare[true];
+    struct verify_placement longer = *placement;
+    longer.count++;
+    begin(snapshot, base, seed, &longer, snapshots->unchecked, ret);
+    verify_moments_keep(&ret->moments, base->scenario.node_count);
+    snapshot->at = placement->faults[placement->count - 1].when.at;
+    if (snapshot->at > 0) {
+        sim_play_until(ret->run.play, snapshot->at - 1);
+    }
+    verify_trial_copy(&snapshot->trial, ret);
 }
 
 /* Brings the snapshot to just before the last fault of the placement. */
@@ -35,16 +67,7 @@ static void advance(struct verify_snapshot *snapshot, const struct verify_base *
 {
     sim_nsec at = placement->faults[placement->count - 1].when.at;
     if (!snapshot->exists || snapshot->at > at) {
-        char *why = NULL;
-        drop(snapshot);
-        verify_variant_init(&snapshot->variant, base, placement, VERIFY_WITH_SPARE);
-        if (!(unchecked ? verify_trial_begin_unchecked : verify_trial_begin)(
-                &snapshot->trial, &snapshot->variant.scenario, seed, &why)) {
-            abort(); /* the same options have been accepted for the run without faults */
-        }
-        sim_play_skip_journals(snapshot->trial.run.play);
-        snapshot->exists = true;
-        snapshot->at = 0;
+        begin(snapshot, base, seed, placement, unchecked, &snapshot->trial);
     }
     if (snapshot->at < at) {
         sim_play_until(snapshot->trial.run.play, at - 1);
@@ -66,7 +89,8 @@ struct verify_trial *verify_snapshots_branch(struct verify_snapshots *snapshots,
                                              struct verify_trial *spare)
 {
     const struct verify_fault *fault = &placement->faults[placement->count - 1];
-    struct verify_snapshot *snapshot = &snapshots->by_successor[verify_successor_of(fault)];
+    struct verify_snapshot *snapshot =
+        &snapshots->by_spare[verify_needs_spare_coordinator(placement)];
     struct verify_trial *trunk = &snapshots->trunk;
     if (continues_trunk(snapshots, fault)) {
         verify_variant_extend(&snapshot->variant, sim_play_world(trunk->run.play), fault,
@@ -75,7 +99,7 @@ struct verify_trial *verify_snapshots_branch(struct verify_snapshots *snapshots,
         drop_trunk(snapshots);
         advance(snapshot, base, seed, placement, snapshots->unchecked);
         verify_trial_copy(trunk, &snapshot->trial);
-        verify_variant_inject(&snapshot->variant, sim_play_world(trunk->run.play), fault);
+        verify_variant_inject(&snapshot->variant, trunk->run.play, fault);
         verify_moments_restart(&trunk->moments, fault->when.at);
     }
     /* The faults with a detail have a single duration. */
@@ -99,11 +123,12 @@ bool verify_snapshots_run(struct verify_snapshots *snapshots, const struct verif
                           struct verify_moments *ret_moments, struct verify_measures *ret)
 {
     const struct verify_fault *fault = &placement->faults[placement->count - 1];
-    bool extends = continues_trunk(snapshots, fault) && fault->lasts == SIM_NEVER, valid = true;
+    bool extends = continues_trunk(snapshots, fault), valid = true;
     struct verify_trial spare,
         *trial = verify_snapshots_branch(snapshots, base, seed, placement, &spare);
     if (placement->count == 1 && snapshots->reuses) {
-        valid = verify_reuse_finish(&snapshots->reuse, trial, extends, ret);
+        bool on_trunk = extends || snapshots->has_trunk;
+        valid = verify_reuse_finish(&snapshots->reuse, trial, on_trunk ? fault : NULL, ret);
     } else {
         verify_trial_finish(trial, ret);
     }

@@ -15,8 +15,8 @@ struct verify_snapshot {
 
 /* Zero when empty. Points into itself: do not move it. */
 struct verify_snapshots {
-    struct verify_snapshot by_successor[VERIFY_SUCCESSORS];
-    struct verify_trial trunk; /* with `trunk_fault`, paused before that ends */
+    struct verify_snapshot by_spare[2]; /* without and with a spare coordinator */
+    struct verify_trial trunk;          /* with `trunk_fault`, paused before that ends */
     struct verify_fault trunk_fault;
     bool has_trunk;
     bool reuses;    /* the caller's choice: single faults use `reuse` */
@@ -26,6 +26,12 @@ struct verify_snapshots {
 
 /* Must be called before the earlier faults of the placements change. */
 void verify_snapshots_clear(struct verify_snapshots *snapshots);
+
+/* Runs a placement up to its last fault in `ret`, which lists its moments. The snapshot for a
+ * further fault is a copy of that trial. */
+void verify_snapshots_begin(struct verify_snapshots *snapshots, const struct verify_base *base,
+                            uint64_t seed, const struct verify_placement *placement,
+                            struct verify_trial *ret);
 
 /* Begins the trial of a placement whose last fault has a moment: in `spare`, or in the trunk if no
  * longer fault can continue that. The trial must be finished before the next call. */

@@ -72,12 +72,21 @@ void verify_space_replay(const struct verify_space *space, const struct verify_p
     run_whole(space, placement, false, &moments, ret);
 }
 
-static void course_init(const struct verify_space *space, const struct verify_placement *placement,
+static void course_init(struct verify_space *space, const struct verify_placement *placement,
                         struct verify_course *ret, struct verify_measures *ret_measures)
 {
     *ret = (struct verify_course){.placement = *placement,
                                   .first_timeless = first_timeless(space, placement)};
-    run_whole(space, placement, true, &ret->moments, ret_measures);
+    if (placement->count == 0) {
+        run_whole(space, placement, true, &ret->moments, ret_measures);
+    } else {
+        struct verify_trial trial;
+        verify_snapshots_begin(&space->snapshots, &space->base, space->judge.seed, placement,
+                               &trial);
+        verify_moments_restart(&trial.moments, last_of(placement)->when.at);
+        verify_trial_finish(&trial, ret_measures);
+        ret->moments = trial.moments;
+    }
     ret->size = size_of(space, placement, ret->moments.count);
 }
 
@@ -182,6 +191,7 @@ void verify_space_done(struct verify_space *space)
     free(space->full_disk);
     course_clear(&space->plain);
     course_clear(&space->drawn);
+    free(space->drawn_measures.down);
     verify_judge_done(&space->judge);
     verify_catalog_done(&space->catalog);
     verify_base_done(&space->base);
@@ -337,10 +347,9 @@ static void draw(struct verify_space *space, uint32_t faults, uint64_t number)
     struct verify_placement placement;
     bool found = extend(space, &space->plain, first, &placement);
     while (found) {
-        struct verify_measures measures;
         course_clear(course);
-        course_init(space, &placement, course, &measures);
-        free(measures.down);
+        free(space->drawn_measures.down);
+        course_init(space, &placement, course, &space->drawn_measures);
         if (placement.count + 1 == faults) {
             break;
         }

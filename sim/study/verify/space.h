@@ -60,6 +60,7 @@ struct verify_space {
     bool quorum_only; /* as in the options */
     /* What consecutive numbers share. */
     struct verify_course drawn;
+    struct verify_measures drawn_measures;
     struct verify_id drawn_id;
     uint64_t drawn_first;
     struct verify_snapshots snapshots;

@@ -107,6 +107,8 @@ void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from
 {
     *ret = *from;
     ret->watch.ctx = ret;
+    ret->moments.nodes = NULL;
+    ret->moments.list = NULL;
     ret->halt = false;
     ret->turn_ended &= !from->halt;
     ret->watch.halt = &ret->halt;

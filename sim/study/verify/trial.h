@@ -59,7 +59,7 @@ bool verify_trial_begin_unchecked(struct verify_trial *ret, const struct scenari
 /* How often the run or its checker has used a part of the past that digests leave out. */
 uint32_t verify_trial_look_backs(const struct verify_trial *trial);
 
-/* A snapshot of a trial that keeps no list of moments. */
+/* A snapshot of a trial. The copy only counts its moments. */
 void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from);
 
 /* Runs it up to and including `until`, or until the run is over. */

@@ -238,7 +238,8 @@ static uint32_t spare_count(const struct verify_variant *variant)
     return has_witness_at_a_site(&variant->scenario) ? 2 : 1;
 }
 
-/* Entries that never strike, from `first_spare` on and as the last request. */
+/* Entries that do nothing: the faults from `first_spare` on, the last request, and the spare
+ * coordinator. */
 static void clear_spares(struct verify_variant *variant)
 {
     struct scenario *s = &variant->scenario;
@@ -247,6 +248,10 @@ static void clear_spares(struct verify_variant *variant)
     }
     s->requests[s->request_count - 1] =
         (struct scenario_request){SIM_NEVER, never, CAU_REQUEST_STOP};
+    if (variant->has_spare_coordinator) {
+        s->coordinators[s->coordinator_count - 1] = s->coordinators[0];
+        s->coordinators[s->coordinator_count - 1].start = SIM_NEVER;
+    }
 }
 
 void verify_variant_init(struct verify_variant *ret, const struct verify_base *base,
@@ -272,11 +277,9 @@ void verify_variant_init(struct verify_variant *ret, const struct verify_base *b
         ret->first_spare = s->fault_count;
         s->fault_count += spare_count(ret);
         s->request_count++;
+        ret->has_spare_coordinator = verify_needs_spare_coordinator(placement);
+        s->coordinator_count += ret->has_spare_coordinator;
         clear_spares(ret);
-        if (verify_successor_of(&placement->faults[count]) != VERIFY_NOBODY) {
-            add_successor(ret, &placement->faults[count]);
-            ret->coordinators[s->coordinator_count - 1].start = SIM_NEVER;
-        }
     }
 }
 
@@ -295,27 +298,30 @@ static uint32_t fill_spares(struct verify_variant *variant, const struct verify_
 {
     struct scenario *s = &variant->scenario;
     uint32_t faults = s->fault_count, requests = s->request_count;
+    uint32_t coordinators = s->coordinator_count;
     clear_spares(variant);
     s->fault_count = variant->first_spare;
     s->request_count--;
-    s->coordinator_count -= verify_successor_of(fault) != VERIFY_NOBODY;
+    s->coordinator_count -= variant->has_spare_coordinator;
     add(variant, fault);
     uint32_t end = s->fault_count;
     s->fault_count = faults;
     s->request_count = requests;
+    s->coordinator_count = coordinators;
     return end;
 }
 
-void verify_variant_inject(struct verify_variant *variant, struct sim_world *world,
+void verify_variant_inject(struct verify_variant *variant, struct sim_play *play,
                            const struct verify_fault *fault)
 {
+    struct sim_world *world = sim_play_world(play);
     uint32_t end = fill_spares(variant, fault);
     for (uint32_t i = variant->first_spare; i < end; i++) {
         sim_world_schedule_fault(world, i);
     }
     sim_world_schedule_request(world, variant->scenario.request_count - 1);
     if (verify_successor_of(fault) != VERIFY_NOBODY) {
-        sim_world_schedule_start(world, variant->scenario.coordinator_count - 1);
+        sim_play_schedule_start(play, variant->scenario.coordinator_count - 1);
     }
 }
 

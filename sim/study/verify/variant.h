@@ -5,9 +5,9 @@
 #ifndef VERIFY_VARIANT_H
 #define VERIFY_VARIANT_H
 
+#include "sim/run/run.h"
 #include "sim/study/timing.h"
 #include "sim/study/verify/fault.h"
-#include "sim/world/world.h"
 
 /* The user's scenario without faults, failure rates and requests, and with only its first
  * coordinator. It has no `step` either, because nobody would let the paused run continue. */
@@ -36,6 +36,7 @@ struct verify_variant {
     struct scenario_coordinator coordinators[VERIFY_FAULTS_MAX + 1];
     uint32_t *breaks[VERIFY_FAULTS_MAX]; /* lists of services, malloc'd */
     uint32_t first_spare;                /* of `faults` */
+    bool has_spare_coordinator;          /* the last one, which starts only as a successor */
     bool anchored;
 };
 
@@ -46,13 +47,20 @@ enum verify_form {
     VERIFY_NO_RUN,     /* the same faults in a cluster that nobody updates */
 };
 
+/* A spare coordinator makes each step slower. It pays for a later fault, because so few of those
+ * share a snapshot that a second snapshot would cost more. */
+static inline bool verify_needs_spare_coordinator(const struct verify_placement *placement)
+{
+    return placement->count > 1 || verify_successor_of(&placement->faults[0]) != VERIFY_NOBODY;
+}
+
 void verify_variant_init(struct verify_variant *ret, const struct verify_base *base,
                          const struct verify_placement *placement, enum verify_form form);
 void verify_variant_done(struct verify_variant *variant);
 
-/* Adds a fault to a world of this variant, whose time is still before the fault's. It replaces
- * the one that was injected before: only one such world may be in use at a time. */
-void verify_variant_inject(struct verify_variant *variant, struct sim_world *world,
+/* Adds a fault to a run of this variant, whose time is still before the fault's. It replaces
+ * the one that was injected before: only one such run may be in use at a time. */
+void verify_variant_inject(struct verify_variant *variant, struct sim_play *play,
                            const struct verify_fault *fault);
 
 /* Gives the injected fault, which has not ended yet, the end of `fault`. The world's time is
