@@ -11,23 +11,35 @@
 
 #define CLEAR(table, count) memset(table, 0, (size_t)(count) * sizeof *(table))
 
-static uint64_t mix(uint64_t state, const uint64_t words[2])
+static uint64_t mix(uint64_t state, const void *bytes)
 {
+    uint64_t words[2];
+    memcpy(words, bytes, sizeof words);
     __extension__ unsigned __int128 product =
         (unsigned __int128)(words[0] ^ UINT64_C(0x9e3779b97f4a7c15)) *
         (words[1] ^ UINT64_C(0xc2b2ae3d27d4eb4f) ^ state);
     return (uint64_t)product ^ (uint64_t)(product >> 64);
 }
 
-/* Each half of the digest covers half of the bytes, so that the processor can work on both. */
+/* Each half of the digest covers half of the bytes. In a large block, two more chains of
+ * multiplications share the work, since the processor can work on all four at once. */
 void sim_digest_add(struct sim_digest *digest, const void *data, size_t size)
 {
-    uint64_t low = digest->low, high = digest->high, words[4], last[4] = {0};
+    uint64_t low = digest->low, high = digest->high, last[4] = {0};
     const unsigned char *bytes = data;
-    for (; size >= sizeof words; size -= sizeof words, bytes += sizeof words) {
-        memcpy(words, bytes, sizeof words);
-        low = mix(low, &words[0]);
-        high = mix(high, &words[2]);
+    if (size >= 16 * sizeof last) {
+        uint64_t third = 0, fourth = 0;
+        for (; size >= 2 * sizeof last; size -= 2 * sizeof last, bytes += 2 * sizeof last) {
+            low = mix(low, bytes);
+            high = mix(high, bytes + 16);
+            third = mix(third, bytes + 32);
+            fourth = mix(fourth, bytes + 48);
+        }
+        low = mix(low, (uint64_t[]){third, fourth});
+    }
+    for (; size >= sizeof last; size -= sizeof last, bytes += sizeof last) {
+        low = mix(low, bytes);
+        high = mix(high, bytes + 16);
     }
     if (size > 0) {
         memcpy(last, bytes, size);
@@ -68,7 +80,7 @@ void sim_times_rewrite(const struct sim_times *times, int64_t now, int64_t cutof
 
 struct reader {
     const struct sim_world *world;
-    struct sim_world *copy; /* up to the progress records */
+    struct sim_world *copy; /* up to the partitions */
     struct sim_digest *digest;
     uint32_t coordinator;
     cau_msec clock; /* the coordinator's */
@@ -188,7 +200,6 @@ static bool add_ops(const struct reader *reader)
         sim_digest_add(reader->digest, &op, sizeof op);
         sim_digest_add(reader->digest, sim_op_outcomes(w, i), w->scenario->update_count);
     }
-    CLEAR(hash(copy), w->hash_size);
     copy->blocked = op_number(w, w->blocked);
     copy->watched = op_number(w, w->watched);
     copy->ops_used = copy->op_free = 0;
@@ -320,9 +331,6 @@ static void add_partitions(const struct reader *reader)
     for (uint32_t site = 0; site < w->scenario->site_count; site++) {
         homes(copy)[site] = part_name(w, homes(w)[site]);
     }
-    CLEAR(parts(copy), 2 * count);
-    CLEAR(replicas(copy), count + 1);
-    CLEAR(slots(copy), PROGRESS_SLOTS);
     copy->strongest = part_name(w, w->strongest);
     copy->part_count = copy->part_free = copy->replica_free = 0;
     copy->ring_seq = 0;
@@ -384,12 +392,15 @@ static void rewrite_boots(const struct reader *reader, uint32_t index)
     node->boot_id = draws_crashes ? node->boot_id : 0;
 }
 
-/* What a node remembers of the quorum tells when it left, which matters only if it rejoins. */
+/* What a node remembers of the quorum tells when it left, which matters only if it rejoins with
+ * that memory. Corosync keeps only its ring across a boot, and only so that the next one is new. */
 static void rewrite_votes(const struct reader *reader, uint32_t index)
 {
     const struct sim_world *w = reader->world;
     struct cau_quorum_node *votes = &quorum(reader->copy)[index];
-    if (is_off_for_good(w, index)) {
+    bool forgets = w->rules.family == CAU_QUORUM_VOTEQUORUM && nodes(w)[index].power == SIM_OFF &&
+                   sim_part(w, index) == NONE;
+    if (forgets || is_off_for_good(w, index)) {
         CLEAR(votes, 1);
         return;
     }
@@ -506,18 +517,9 @@ static void rewrite_coordinator(const struct reader *reader, uint32_t index)
     c->written = c->recent_next = 0;
 }
 
-/* Scratch space, caches, and what only the outcome reads. */
+/* What only caches and the outcome read. */
 static void clear_unread(struct sim_world *copy)
 {
-    const struct scenario *s = copy->scenario;
-    CLEAR(list(copy), s->node_count);
-    CLEAR(earlier_records(copy), copy->copy_count);
-    CLEAR(copies(copy), copy->copy_count);
-    CLEAR(updates(copy), s->update_count);
-    CLEAR(scratch(copy), 6 * s->node_count + s->site_count);
-    CLEAR(left(copy), s->node_count);
-    CLEAR(summary(copy), 1);
-    CLEAR(prospects(copy), s->tied_count > 0 ? s->role_count : 0);
     copy->counts = (struct sim_counts){0};
     copy->stamp = copy->membership = 0;
     copy->ahead = false;
@@ -535,7 +537,7 @@ bool sim_world_digest(const struct sim_world *w, uint32_t coordinator, uint64_t 
     for (uint32_t i = 0; i < s->node_count; i++) {
         sim_quorum_catch_up(w, i);
     }
-    CAU_OWNED struct sim_world *copy = xmemdup(w, 1, w->at_blobs);
+    CAU_OWNED struct sim_world *copy = xmemdup(w, 1, w->at_parts);
     const struct reader reader = {
         w, copy, digest, coordinator, sim_world_clock(w, coordinator, w->now), last_op};
     if (!add_timers(&reader) || !add_ops(&reader) || !rewrite_roles(&reader)) {
@@ -561,6 +563,6 @@ bool sim_world_digest(const struct sim_world *w, uint32_t coordinator, uint64_t 
     shift_unless_past(&copy->last_missed_at, w->now);
     copy->now = w->now % MS(1); /* the coordinator's clock counts whole milliseconds */
     clear_unread(copy);
-    sim_digest_add(digest, copy, w->at_blobs);
+    sim_digest_add(digest, copy, w->at_parts);
     return true;
 }

@@ -45,7 +45,6 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->at_compared = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_affected = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_stranded = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
-    w->at_prospects = reserve(size, s->tied_count > 0 ? s->role_count : 0, sizeof(struct prospect));
     w->at_supposed = reserve(size, s->place_count > 0 ? s->role_count : 0, sizeof(uint32_t));
     w->at_noted_services = reserve(size, n * SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_noted_nodes = reserve(size, all * SIM_SET_WORDS(n), sizeof(uint64_t));
@@ -55,8 +54,6 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->at_hosts = reserve(size, counted * CAU_LEVELS_COUNT(n), sizeof(struct cau_levels));
     w->at_instances = reserve(size, counted * n, sizeof(uint8_t));
     w->at_planned_hosts = reserve(size, CAU_LEVELS_COUNT(n), sizeof(struct cau_levels));
-    w->at_copies = reserve(size, w->copy_count, sizeof(struct cau_copy));
-    w->at_earlier_records = reserve(size, w->copy_count, sizeof(struct cau_copy_record));
     w->at_copy_records =
         reserve(size, (size_t)s->coordinator_count * w->copy_count, sizeof(struct cau_copy_record));
     w->at_successions = reserve(size, (size_t)s->coordinator_count * w->database_count,
@@ -101,26 +98,21 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     w->at_witness = reserve(&size, n, sizeof(struct cau_quorum_witness));
     w->at_votes = reserve(&size, 2 * n, sizeof(uint8_t));
     w->at_part_of = reserve(&size, n, sizeof(uint32_t));
-    w->at_parts = reserve(&size, 2 * n, sizeof(struct part)); /* those before and after */
     w->at_homes = reserve(&size, s->site_count, sizeof(uint32_t));
     w->at_site_end = reserve(&size, n, sizeof(uint32_t));
     w->at_moved = reserve(&size, SIM_SET_WORDS(n), sizeof(uint64_t));
     w->at_outside = reserve(&size, SIM_SET_WORDS(n), sizeof(uint64_t));
     w->at_offers = reserve(&size, n, sizeof(uint32_t));
     w->at_least_offers = reserve(&size, n / OFFERS_BLOCK + 1, sizeof(uint32_t));
-    w->at_replicas = reserve(&size, n + 1, sizeof(struct replica));
-    w->at_slots = reserve(&size, PROGRESS_SLOTS, sizeof(struct slot));
     w->at_roles = reserve(&size, s->role_count, sizeof(struct role));
     lay_out_services(w, s, &size);
     w->at_away = reserve(&size, SIM_SET_WORDS(s->role_count), sizeof(uint64_t));
     w->at_restless = reserve(&size, SIM_SET_WORDS(s->role_count), sizeof(uint64_t));
     w->at_wishes = reserve(&size, s->role_count, sizeof(uint32_t));
     w->at_absent = reserve(&size, SIM_SET_WORDS(n), sizeof(uint64_t));
-    w->at_hash = reserve(&size, hash_size, sizeof(uint32_t));
     w->at_coords = reserve(&size, c, sizeof(struct coord));
     w->at_flying = reserve(&size, c * n, sizeof(struct cau_node_facts));
     w->at_known = reserve(&size, c * n, sizeof(struct cau_node_facts));
-    w->at_list = reserve(&size, n, sizeof(struct cau_node_facts));
     w->at_touched = reserve(&size, c * SIM_SET_WORDS(n), sizeof(uint64_t));
     w->at_taken = reserve(&size, c * SIM_SET_WORDS(n), sizeof(uint64_t));
     w->at_unmarked = reserve(&size, c * SIM_SET_WORDS(n), sizeof(uint64_t));
@@ -130,14 +122,25 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     w->at_sites = reserve(&size, s->site_count, sizeof(uint32_t));
     lay_out_updates(w, s, &size);
     w->at_scans = reserve(&size, n * s->plugin_count, sizeof(uint32_t));
+    w->at_ids = reserve(&size, u, sizeof(uint64_t));
+    /* A digest ends here. It adds some of the next tables in another form; the others are scratch
+     * space or caches. */
+    w->at_parts = reserve(&size, 2 * n, sizeof(struct part)); /* those before and after */
+    w->at_replicas = reserve(&size, n + 1, sizeof(struct replica));
+    w->at_slots = reserve(&size, PROGRESS_SLOTS, sizeof(struct slot));
+    w->at_hash = reserve(&size, hash_size, sizeof(uint32_t));
+    w->at_prospects =
+        reserve(&size, s->tied_count > 0 ? s->role_count : 0, sizeof(struct prospect));
+    w->at_copies = reserve(&size, w->copy_count, sizeof(struct cau_copy));
+    w->at_earlier_records = reserve(&size, w->copy_count, sizeof(struct cau_copy_record));
     w->at_updates = reserve(&size, u, sizeof(struct cau_update));
     w->at_scratch = reserve(&size, 6 * n + s->site_count, sizeof(uint32_t));
     w->at_left = reserve(&size, n, sizeof(uint32_t));
-    w->at_ids = reserve(&size, u, sizeof(uint64_t));
     w->at_summary = reserve(&size, 1, sizeof(struct summary));
     /* These fill up from their start and are mostly empty; only the part in use is ever
      * written, read or copied. */
     w->at_blobs = reserve(&size, PROGRESS_SLOTS, setup->progress_max);
+    w->at_list = reserve(&size, n, sizeof(struct cau_node_facts));
     w->at_ops = reserve(&size, op_count, sizeof(struct op));
     w->at_outcomes = reserve(&size, op_count, u);
     w->at_notes = reserve(&size, note_count, sizeof(struct note));

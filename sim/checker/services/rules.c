@@ -423,7 +423,8 @@ static void on_suspended(struct service_checker *c, const struct sim_world *worl
                          const struct sim_event *event)
 {
     struct host_state *state = &c->nodes[event->node];
-    bool degraded = c->down_count > 0 || state->failed != NULL || c->scenario->fault_count > 0;
+    bool degraded = c->starts_can_fail &&
+                    (c->down_count > 0 || state->failed != NULL || c->scenario->fault_count > 0);
 
     check_no_failure(c, event);
     service_drain_clear(&state->drain);

@@ -27,6 +27,8 @@ struct service_checker *service_checker_new(struct sim_checker *parent)
         .nodes = xcalloc(scenario->node_count, sizeof *c->nodes),
         .recovering = xcalloc(scenario->node_count, sizeof *c->recovering),
         .down_since = xcalloc(scenario->service_count + 1, sizeof *c->down_since),
+        .starts_can_fail =
+            scenario_has_service_events(scenario) || scenario_starts_can_fail(scenario),
         .last_split = LONG_AGO,
         .trouble_at = xcalloc(scenario->service_count + 1, sizeof *c->trouble_at),
         .last_change = LONG_AGO};

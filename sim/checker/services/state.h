@@ -42,6 +42,7 @@ struct service_checker {
     struct host_state *nodes;
     uint32_t *recovering; /* nodes that have returned and still lack something */
     uint32_t recovering_count, down_count;
+    bool starts_can_fail; /* in this scenario; otherwise no failure needs an excuse */
     bool start_failed;    /* anywhere, so far */
     sim_nsec *down_since; /* by service; SIM_NEVER: it has not gone down since it was last up */
     sim_nsec *trouble_at; /* by service: the last fault that can stop it during a drain */
