@@ -529,11 +529,6 @@ void sim_agent_node_down(struct sim_world *w, uint32_t node)
     }
 }
 
-bool sim_agent_busy(const struct sim_world *w, uint32_t node)
-{
-    return sim_world_disturbing(w, node) > 0 || nodes(w)[node].power == SIM_SHUTDOWN;
-}
-
 uint32_t sim_world_disturbing(const struct sim_world *w, uint32_t node)
 {
     uint32_t count = 0;

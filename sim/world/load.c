@@ -1,14 +1,6 @@
 /* Which nodes may take a role, and which of them has least to do. */
 #include "sim/world/truth.h"
 
-bool sim_eligible(const struct sim_world *w, uint32_t node)
-{
-    const struct node *n = &nodes(w)[node];
-
-    return n->running && sim_part(w, node) != NONE && n->standby == CAU_STANDBY_NO &&
-           !n->maintenance && sim_manages(w, node);
-}
-
 /* The least load of a block of nodes, kept so that not all are looked at. */
 static void renew_block(struct sim_world *w, uint32_t block)
 {

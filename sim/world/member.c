@@ -7,11 +7,6 @@
  * way between nodes has changed, all others stay where they are. */
 #include "sim/world/truth.h"
 
-bool sim_quorate(const struct sim_world *w, uint32_t node)
-{
-    return nodes(w)[node].running && quorum(w)[node].quorate;
-}
-
 bool sim_ring_broken(const struct sim_world *w, uint32_t node)
 {
     uint32_t all = w->scenario->node_count, part = sim_part(w, node);

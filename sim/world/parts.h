@@ -4,6 +4,11 @@
 #define SIM_PARTS_H
 
 /* queue.c */
+/* saturating */
+static inline sim_nsec sim_later(sim_nsec at, sim_nsec delay)
+{
+    return at > SIM_NEVER - delay ? SIM_NEVER : at + delay;
+}
 /* Puts a note in; returns its handle, for note_drop. */
 uint32_t sim_timer_put(struct sim_world *w, sim_nsec at, enum timer_kind kind, uint32_t subject,
                        uint32_t node, uint64_t arg);
@@ -17,15 +22,25 @@ static inline void sim_timer_drop(struct sim_world *w, uint32_t *handle)
     }
 }
 /* Starts a role's timer if it is wanted and not yet running, and drops it if it is not wanted. */
-void sim_timer_keep(struct sim_world *w, uint32_t *timer, bool wanted, sim_nsec delay,
-                    enum timer_kind kind, uint32_t role);
+static inline void sim_timer_keep(struct sim_world *w, uint32_t *timer, bool wanted, sim_nsec delay,
+                                  enum timer_kind kind, uint32_t role)
+{
+    if (!wanted || delay == SIM_NEVER) {
+        sim_timer_drop(w, timer);
+    } else if (*timer == NONE) {
+        *timer = sim_timer_put(w, sim_later(w->now, delay), kind, role, CAU_NO_NODE, 0);
+    }
+}
 /* Returns the time at which a pending timer is due. */
 sim_nsec sim_timer_due(const struct sim_world *w, uint32_t handle);
 /* Puts it elsewhere in time, as if it were dropped and put in anew. */
 void sim_timer_move(struct sim_world *w, uint32_t handle, sim_nsec at);
 /* The same of a coordinator; SIM_NEVER takes it out. */
 void sim_due_set(struct sim_world *w, uint32_t coordinator, enum timer_kind kind, sim_nsec at);
-bool sim_due(const struct sim_world *w, uint32_t coordinator, enum timer_kind kind);
+static inline bool sim_due(const struct sim_world *w, uint32_t coordinator, enum timer_kind kind)
+{
+    return coords(w)[coordinator].due[kind - TIMER_LOOK].at != SIM_NEVER;
+}
 /* Takes the first note that is due at `now` or earlier out. */
 bool sim_timer_take(struct sim_world *w, sim_nsec now, sim_nsec *ret_at, struct note *ret);
 
@@ -36,7 +51,6 @@ void sim_happen_node(struct sim_world *w, enum sim_event_kind kind, uint32_t nod
 /* By an operation, on its node. */
 void sim_happen_op(struct sim_world *w, enum sim_event_kind kind, const struct op *o,
                    uint32_t value, uint8_t code);
-sim_nsec sim_later(sim_nsec at, sim_nsec delay); /* saturating */
 cau_msec sim_core_time(const struct sim_world *w);
 sim_nsec sim_draw_node(struct sim_world *w, uint32_t node, const struct scenario_dist *dist,
                        enum sim_purpose purpose);
@@ -48,7 +62,13 @@ uint64_t sim_work_id(struct sim_world *w, uint32_t owner, bool role);
 /* power.c */
 void sim_power_crash(struct sim_world *w, uint32_t node, enum sim_event_kind why);
 void sim_power_hang(struct sim_world *w, uint32_t node);
-bool sim_runs_old_kernel(const struct sim_world *w, uint32_t node);
+/* A kernel that was installed or removed since the boot has not had its chance yet. */
+static inline bool sim_runs_old_kernel(const struct sim_world *w, uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+
+    return (n->booted_pinned || n->fell_back) && !n->restart_needed;
+}
 void sim_power_boot(struct sim_world *w, uint32_t node);
 void sim_power_off(struct sim_world *w, uint32_t node);
 void sim_power_restart(struct sim_world *w, uint32_t node);
@@ -63,7 +83,10 @@ void sim_power_fence(struct sim_world *w, uint32_t node);
 void sim_power_repair(struct sim_world *w, uint32_t node);
 void sim_power_resynced(struct sim_world *w, uint32_t node);
 void sim_storage_changed(struct sim_world *w, uint32_t node);
-bool sim_storage_ok(const struct sim_world *w, uint32_t node);
+static inline bool sim_storage_ok(const struct sim_world *w, uint32_t node)
+{
+    return !nodes(w)[node].resyncing && nodes(w)[node].degraded == 0;
+}
 /* The kind that was asked for, where it can be had; the operation and the node remember it. */
 void sim_restart_choose(struct sim_world *w, struct op *o);
 /* How long the boot that begins now takes; the next one is a full one again. */
@@ -71,7 +94,16 @@ sim_nsec sim_restart_boot(struct sim_world *w, uint32_t node);
 
 /* reach.c */
 void sim_reach_init(struct sim_world *w);
-bool sim_connected(const struct sim_world *w, uint32_t a, uint32_t b);
+static inline bool sim_connected(const struct sim_world *w, uint32_t a, uint32_t b)
+{
+    const struct scenario *s = w->scenario;
+
+    if (a == b) {
+        return true;
+    }
+    return !nodes(w)[a].isolated && !nodes(w)[b].isolated &&
+           sites(w)[s->nodes[a].site] == sites(w)[s->nodes[b].site];
+}
 /* Can a coordinator reach a node's network? Mostly, as nothing is in anybody's way. */
 static inline bool sim_connected_place(const struct sim_world *w, uint32_t coordinator,
                                        uint32_t node)
@@ -95,7 +127,10 @@ void sim_member_start_all(struct sim_world *w);
 void sim_stack_changed(struct sim_world *w, uint32_t node); /* it has just begun or ended */
 bool sim_ring_broken(const struct sim_world *w,
                      uint32_t node); /* somebody is gone, not yet missed */
-bool sim_quorate(const struct sim_world *w, uint32_t node);
+static inline bool sim_quorate(const struct sim_world *w, uint32_t node)
+{
+    return nodes(w)[node].running && quorum(w)[node].quorate;
+}
 
 /* fencing.c */
 void sim_fencing_node_lost(struct sim_world *w, uint32_t node);
@@ -167,7 +202,21 @@ void sim_placement_end_failback(struct sim_world *w, uint32_t node);
 /* Is the replica a primary in that place, which may be NONE? */
 bool sim_placement_promotes(const struct sim_world *w, uint32_t place, uint32_t role);
 /* Does the scheduler leave the service without a primary there? */
-bool sim_placement_promotes_none(const struct sim_world *w, uint32_t place, uint32_t service);
+static inline bool sim_placement_promotes_none(const struct sim_world *w, uint32_t place,
+                                               uint32_t service)
+{
+    const struct scenario *s = w->scenario;
+
+    if (place == NONE || s->places[place].promoted == NULL) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->places[place].promoted_count; i++) {
+        if (s->roles[s->places[place].promoted[i]].service == service) {
+            return false;
+        }
+    }
+    return true;
+}
 void sim_placement_init(struct sim_world *w);
 void sim_placement_renew(struct sim_world *w); /* before roles are looked at */
 
@@ -232,7 +281,14 @@ void sim_dependencies_resolve(const struct sim_world *w, const struct sim_outloo
 void sim_dependencies_renew(struct sim_world *w);
 
 /* load.c */
-bool sim_eligible(const struct sim_world *w, uint32_t node); /* it may be given something to run */
+/* it may be given something to run */
+static inline bool sim_eligible(const struct sim_world *w, uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+
+    return n->running && sim_part(w, node) != NONE && n->standby == CAU_STANDBY_NO &&
+           !n->maintenance && sim_manages(w, node);
+}
 static inline bool sim_role_fits(const struct sim_world *w, uint32_t role, uint32_t node)
 {
     return sim_eligible(w, node) && sim_role_allowed(w, role, node);
@@ -281,7 +337,12 @@ sim_nsec sim_roles_shut_down(struct sim_world *w, uint32_t node);
 void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node);
 
 /* services.c */
-bool sim_service_up(const struct sim_world *w, uint32_t service);
+static inline bool sim_service_up(const struct sim_world *w, uint32_t service)
+{
+    const struct cau_counts *now = &services(w)[service].now;
+
+    return (w->scenario->services[service].promoted_count > 0 ? now->promoted : now->running) > 0;
+}
 bool sim_service_has_minimum(const struct sim_world *w, uint32_t service);
 void sim_service_recount(struct sim_world *w, uint32_t role); /* after any change of the role */
 /* By the coordinator's options. */
@@ -315,9 +376,30 @@ void sim_service_set_exists(struct sim_world *w, uint32_t service, bool exists);
 bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node);
 void sim_stop_fails(struct sim_world *w, uint32_t role);
 bool sim_role_is_blocked(const struct sim_world *w, uint32_t role);
-bool sim_node_is_blocked(const struct sim_world *w, uint32_t node); /* by one of its roles */
+/* by one of its roles */
+static inline bool sim_node_is_blocked(const struct sim_world *w, uint32_t node)
+{
+    for (uint32_t i = nodes(w)[node].first_role; w->failed_roles > 0 && i != NONE;
+         i = roles(w)[i].next) {
+        if (sim_role_is_blocked(w, i)) {
+            return true;
+        }
+    }
+    return false;
+}
 /* Has a stop failed on the node, or another operation for which it is to be fenced? */
-bool sim_node_is_unclean(const struct sim_world *w, uint32_t node);
+static inline bool sim_node_is_unclean(const struct sim_world *w, uint32_t node)
+{
+    for (uint32_t i = nodes(w)[node].first_role; w->failed_roles > 0 && i != NONE;
+         i = roles(w)[i].next) {
+        const struct role *r = &roles(w)[i];
+
+        if (r->state == SIM_ROLE_FAILED && (r->stop_failed || r->recovery == RECOVERY_FENCE)) {
+            return true;
+        }
+    }
+    return false;
+}
 void sim_failures_clear(struct sim_world *w, uint32_t node);
 /* Records a failed live migration on the node. As in Pacemaker, it raises no fail count. */
 void sim_failures_add_migration(struct sim_world *w, uint32_t role, uint32_t node);
@@ -555,7 +637,12 @@ void sim_agent_flow_check(struct sim_world *w, uint32_t op);
 void sim_agent_cancel(struct sim_world *w, uint32_t op);
 void sim_agent_hinder(struct sim_world *w); /* a disk is full, or the repository broken */
 void sim_agent_node_down(struct sim_world *w, uint32_t node);
-bool sim_agent_busy(const struct sim_world *w, uint32_t node);
+static inline bool sim_agent_busy(const struct sim_world *w, uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+
+    return n->power == SIM_SHUTDOWN || (n->ops != NONE && sim_world_disturbing(w, node) > 0);
+}
 
 /* store.c */
 void sim_store_init(struct sim_world *w);
@@ -566,8 +653,18 @@ bool sim_store_stale(const struct sim_world *w, const struct op *o);
  */
 void sim_store_count_write(struct sim_world *w, const struct op *o);
 void sim_store_settled(struct sim_world *w); /* try the blocked ones again */
+/* Which replica a node holds, by itself or as member of its partition. */
+static inline uint32_t *sim_replica_of(const struct sim_world *w, uint32_t node)
+{
+    uint32_t in = sim_part(w, node);
+
+    return in == NONE ? &nodes(w)[node].copy : &parts(w)[in].copy;
+}
 /* What a node's own copy of it says. */
-const struct replica *sim_store_at(const struct sim_world *w, uint32_t node);
+static inline const struct replica *sim_store_at(const struct sim_world *w, uint32_t node)
+{
+    return &replicas(w)[*sim_replica_of(w, node)];
+}
 uint32_t sim_store_take(struct sim_world *w, uint32_t replica); /* one more holds it, */
 void sim_store_drop(struct sim_world *w, uint32_t replica);     /* or one less */
 /* The progress of a lock write, until nobody holds it; NONE: there is none, or no room. */

@@ -106,21 +106,6 @@ bool sim_placement_promotes(const struct sim_world *w, uint32_t place, uint32_t 
     return false;
 }
 
-bool sim_placement_promotes_none(const struct sim_world *w, uint32_t place, uint32_t service)
-{
-    const struct scenario *s = w->scenario;
-
-    if (place == NONE || s->places[place].promoted == NULL) {
-        return false;
-    }
-    for (uint32_t i = 0; i < s->places[place].promoted_count; i++) {
-        if (s->roles[s->places[place].promoted[i]].service == service) {
-            return false;
-        }
-    }
-    return true;
-}
-
 bool sim_placement_promotes_on_spare(const struct sim_world *w, uint32_t place, uint32_t role)
 {
     const struct scenario *s = w->scenario;

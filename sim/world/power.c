@@ -119,14 +119,6 @@ static bool has_new_kernel(const struct sim_world *w, uint32_t node)
     return false;
 }
 
-/* A kernel that was installed or removed since the boot has not had its chance yet. */
-bool sim_runs_old_kernel(const struct sim_world *w, uint32_t node)
-{
-    const struct node *n = &nodes(w)[node];
-
-    return (n->booted_pinned || n->fell_back) && !n->restart_needed;
-}
-
 void sim_power_boot(struct sim_world *w, uint32_t node)
 {
     struct node *n = &nodes(w)[node];
@@ -192,11 +184,6 @@ void sim_power_resynced(struct sim_world *w, uint32_t node)
     if (sim_storage_ok(w, node)) {
         sim_happen_node(w, SIM_STORAGE_OK, node, 0);
     }
-}
-
-bool sim_storage_ok(const struct sim_world *w, uint32_t node)
-{
-    return !nodes(w)[node].resyncing && nodes(w)[node].degraded == 0;
 }
 
 void sim_storage_changed(struct sim_world *w, uint32_t node)

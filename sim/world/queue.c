@@ -227,11 +227,6 @@ void sim_due_set(struct sim_world *w, uint32_t coordinator, enum timer_kind kind
     }
 }
 
-bool sim_due(const struct sim_world *w, uint32_t coordinator, enum timer_kind kind)
-{
-    return due_of(w, coordinator, kind)->at != SIM_NEVER;
-}
-
 /* The rank of the coordinator's first note that is due at `at`, or UINT64_MAX. */
 static uint64_t first_rank(const struct coord *c, sim_nsec at)
 {
@@ -285,14 +280,4 @@ bool sim_timer_take(struct sim_world *w, sim_nsec now, sim_nsec *ret_at, struct 
     *ret = notes(w)[first->note];
     sim_timer_release(w, first->note);
     return true;
-}
-
-void sim_timer_keep(struct sim_world *w, uint32_t *timer, bool wanted, sim_nsec delay,
-                    enum timer_kind kind, uint32_t role)
-{
-    if (!wanted || delay == SIM_NEVER) {
-        sim_timer_drop(w, timer);
-    } else if (*timer == NONE) {
-        *timer = sim_timer_put(w, sim_later(w->now, delay), kind, role, CAU_NO_NODE, 0);
-    }
 }

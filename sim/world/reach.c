@@ -3,17 +3,6 @@
 
 #include <string.h>
 
-bool sim_connected(const struct sim_world *w, uint32_t a, uint32_t b)
-{
-    const struct scenario *s = w->scenario;
-
-    if (a == b) {
-        return true;
-    }
-    return !nodes(w)[a].isolated && !nodes(w)[b].isolated &&
-           sites(w)[s->nodes[a].site] == sites(w)[s->nodes[b].site];
-}
-
 /* Does a node with this access let not everybody in? */
 static bool is_closed(const char *access)
 {

@@ -34,19 +34,6 @@ void sim_store_init(struct sim_world *w)
     w->replica_free = 1;
 }
 
-/* Which replica a node holds, by itself or as member of its partition. */
-static uint32_t *holds(const struct sim_world *w, uint32_t node)
-{
-    uint32_t in = sim_part(w, node);
-
-    return in == NONE ? &nodes(w)[node].copy : &parts(w)[in].copy;
-}
-
-const struct replica *sim_store_at(const struct sim_world *w, uint32_t node)
-{
-    return &replicas(w)[*holds(w, node)];
-}
-
 uint32_t sim_store_take(struct sim_world *w, uint32_t replica)
 {
     replicas(w)[replica].refs++;
@@ -205,7 +192,7 @@ static void tell(struct sim_world *w)
 /* To all members of the contact's partition. */
 static void write_all(struct sim_world *w, uint32_t contact, const struct replica *value)
 {
-    uint32_t *copy = holds(w, contact);
+    uint32_t *copy = sim_replica_of(w, contact);
     struct replica *r = &replicas(w)[*copy];
 
     sim_transition_abort(w); /* the store is part of the CIB's configuration */

@@ -279,11 +279,6 @@ void sim_world_begin(struct sim_world *w)
 
 /* --- Helpers of all parts ------------------------------------------------------------------- */
 
-sim_nsec sim_later(sim_nsec at, sim_nsec delay)
-{
-    return at > SIM_NEVER - delay ? SIM_NEVER : at + delay;
-}
-
 static cau_msec whole_ms(sim_nsec at)
 {
     return (cau_msec)(((uint64_t)at + 999999) / 1000000);

@@ -208,30 +208,6 @@ bool sim_role_is_blocked(const struct sim_world *w, uint32_t role)
     return roles(w)[role].state == SIM_ROLE_FAILED && roles(w)[role].recovery == RECOVERY_BLOCK;
 }
 
-bool sim_node_is_blocked(const struct sim_world *w, uint32_t node)
-{
-    for (uint32_t i = nodes(w)[node].first_role; w->failed_roles > 0 && i != NONE;
-         i = roles(w)[i].next) {
-        if (sim_role_is_blocked(w, i)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool sim_node_is_unclean(const struct sim_world *w, uint32_t node)
-{
-    for (uint32_t i = nodes(w)[node].first_role; w->failed_roles > 0 && i != NONE;
-         i = roles(w)[i].next) {
-        const struct role *r = &roles(w)[i];
-
-        if (r->state == SIM_ROLE_FAILED && (r->stop_failed || r->recovery == RECOVERY_FENCE)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* ---- failed promotions and demotions ---- */
 
 void sim_role_change_fails(struct sim_world *w, uint32_t role)

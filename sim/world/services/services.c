@@ -30,13 +30,6 @@ static uint32_t change(uint8_t before, uint8_t now, uint8_t bit)
     return (uint32_t)((now & bit) != 0) - (uint32_t)((before & bit) != 0);
 }
 
-bool sim_service_up(const struct sim_world *w, uint32_t service)
-{
-    const struct cau_counts *now = &services(w)[service].now;
-
-    return (w->scenario->services[service].promoted_count > 0 ? now->promoted : now->running) > 0;
-}
-
 static uint32_t count_serving(const struct sim_world *w, uint32_t service)
 {
     const struct scenario_service *s = &w->scenario->services[service];
