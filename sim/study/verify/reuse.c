@@ -11,10 +11,7 @@
 #define STOPS_MAX   512u
 #define STOPS_BYTES (64u << 20)
 
-/* A trial that has met so many unknown states is on a path of its own. Paths differ for a few turns
- * even so, until the run's deadline for the node that is down has passed. */
-#define MISSES_MAX           5u
-/* On its way to the end it records more of them, since the next fault may strike turns later. */
+/* A trial that has met so many unknown states is on a path of its own. */
 #define REMAINDERS_PER_TRIAL 12u
 
 /* Far below the time after which a run counts as endless. */
@@ -35,8 +32,8 @@ struct verify_remainder {
 /* A state in which a fault is still to end, and what followed up to the next such state. */
 struct verify_stop {
     struct sim_digest digest, next;
-    struct verify_trial trial;
-    bool has_next;
+    struct verify_trial trial; /* zero unless trials leave the path at about this state */
+    bool has_next, was_last;   /* `was_last`: before some trial's fault or run ended */
     int64_t totals[];
 };
 
@@ -45,9 +42,14 @@ static bool is_same(struct sim_digest a, struct sim_digest b)
     return a.low == b.low && a.high == b.high;
 }
 
+static bool has_trial(const struct verify_stop *stop)
+{
+    return stop->trial.scenario != NULL;
+}
+
 static void free_stop(struct verify_stop *stop)
 {
-    if (stop != NULL) {
+    if (stop != NULL && has_trial(stop)) {
         verify_trial_drop(&stop->trial);
     }
     free(stop);
@@ -183,23 +185,29 @@ static struct verify_stop *add_stop(struct verify_reuse *reuse, const struct ver
     free_stop(reuse->stops[reuse->next_stop]);
     struct verify_stop *stop = xcalloc(1, sizeof *stop + totals_size(trial));
     stop->digest = digest;
-    verify_trial_copy(&stop->trial, trial);
     reuse->stops[reuse->next_stop] = stop;
     reuse->next_stop = (reuse->next_stop + 1) % reuse->stop_count;
     return stop;
 }
 
-/* The last known state that follows `stop` up to the time `until`. Adds the way to `totals`. */
-static struct verify_stop *follow(const struct verify_reuse *reuse, struct verify_stop *stop,
+/* Returns the last state with a snapshot that follows `stop` up to the time `until`, or else
+ * `stop`. Adds the way there to `totals`. */
+static struct verify_stop *follow(const struct verify_reuse *reuse,
+                                  const struct verify_trial *trial, struct verify_stop *stop,
                                   sim_nsec until, int64_t *totals)
 {
-    struct verify_stop *next;
-    while (stop->has_next && totals[TIME] + stop->totals[TIME] <= until &&
+    CAU_OWNED int64_t *sum = xmemdup(totals, 1, totals_size(trial));
+    struct verify_stop *last = stop, *next;
+    while (stop->has_next && sum[TIME] + stop->totals[TIME] <= until &&
            (next = find_stop(reuse, stop->next)) != NULL) {
-        combine(&stop->trial, totals, totals, 1, stop->totals);
+        combine(trial, sum, sum, 1, stop->totals);
         stop = next;
+        if (has_trial(stop)) {
+            last = stop;
+            memcpy(totals, sum, totals_size(trial));
+        }
     }
-    return stop;
+    return last;
 }
 
 static bool has_foreign_past(const struct verify_trial *trial, uint32_t look_backs)
@@ -223,17 +231,14 @@ void verify_reuse_advance(struct verify_reuse *reuse, struct verify_trial *trial
     CAU_OWNED int64_t *totals = xmalloc(totals_size(trial));
     struct verify_stop *previous = NULL;
     struct sim_digest digest;
-    sim_nsec turn_began = 0;
-    uint32_t misses = 0;
+    sim_nsec turn_began = world_time(trial) + trial->shift;
     free(reuse->last_stop);
     reuse->last_stop = NULL;
     while (verify_trial_next_turn(trial, until)) {
         uint32_t looked = verify_trial_look_backs(trial);
         sim_nsec now = world_time(trial) + trial->shift, turn = now - turn_began;
         turn_began = now;
-        /* Other trials join a path at its start, and leave it at about the same turn. */
-        bool in_between = misses >= MISSES_MAX && until - now > 2 * turn;
-        if (in_between || has_foreign_past(trial, looked) || !verify_trial_digest(trial, &digest)) {
+        if (has_foreign_past(trial, looked) || !verify_trial_digest(trial, &digest)) {
             continue;
         }
         read_totals(trial, totals);
@@ -243,16 +248,21 @@ void verify_reuse_advance(struct verify_reuse *reuse, struct verify_trial *trial
             previous->has_next = true;
         }
         struct verify_stop *here = find_stop(reuse, digest);
-        misses += here == NULL;
         here = here != NULL ? here : add_stop(reuse, trial, digest);
-        previous = follow(reuse, here, until, totals);
+        previous = follow(reuse, trial, here, until, totals);
         if (previous != here) {
             jump(trial, previous, totals);
             verify_variant_extend(variant, sim_play_world(trial->run.play), fault, trial->shift);
             reuse->jumps++;
+            turn_began = totals[TIME];
+        } else if (!has_trial(here) && (here->was_last || until - now <= 2 * turn)) {
+            verify_trial_copy(&here->trial, trial);
         }
         free(reuse->last_stop);
         reuse->last_stop = begin_remainder(trial, previous->digest);
+    }
+    if (previous != NULL) {
+        previous->was_last = true;
     }
 }
 
