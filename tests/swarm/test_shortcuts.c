@@ -249,20 +249,19 @@ static uint32_t count_turns_without_digest(void)
     return 12 - with_digest;
 }
 
-/* The percentage of permanent node faults whose runs end early, in a cluster with a witness and a
- * database. The digests of such runs differ if they show when the fault has struck. */
-static uint64_t percent_ended_early(void)
+/* The percentage of node faults whose runs end early, in a cluster with a witness, a database and
+ * random durations. The digests of such runs differ if they show when the fault has struck. */
+static uint64_t percent_ended_early(uint32_t kinds, bool permanent)
 {
     static const char text[] =
         "{\"caucus\": 1, \"cluster\": {\"name\": \"c\", \"quorum\": {\"witness\": {\"algorithm\": "
         "\"ffsplit\"}}}, \"nodes\": 12, \"roles\": [{\"name\": \"a\", \"service\": \"db\", "
         "\"node\": \"node1\", \"promotable\": true, \"promoted\": true}, {\"name\": \"b\", "
         "\"service\": \"db\", \"node\": \"node2\", \"promotable\": true}],"
-        " \"updates\": [{\"id\": \"kernel\", \"install\": \"4m\", \"restart\": true}]}";
-    const struct verify_space_options options = {.seed = 1,
-                                                 .kinds = 1u << VERIFY_CRASH | 1u << VERIFY_ISOLATE,
-                                                 .permanent = true,
-                                                 .singles_max = 600};
+        " \"updates\": [{\"id\": \"kernel\", \"restart\": true,"
+        " \"install\": {\"lognormal\": {\"median\": \"10m\", \"sigma\": 0.3}}}]}";
+    const struct verify_space_options options = {
+        .seed = 1, .kinds = kinds, .permanent = permanent, .singles_max = permanent ? 600 : 0};
     CAU_OWNED char *why = NULL;
     struct scenario *scenario = scenario_read(text, sizeof text - 1, NULL, &why);
     struct verify_space space;
@@ -271,7 +270,7 @@ static uint64_t percent_ended_early(void)
         fprintf(stderr, "%s\n", why);
         exit(1);
     }
-    compare_pass(&space, 0, 0, &tally);
+    compare_pass(&space, 0, permanent ? 0 : 800, &tally);
     verify_space_done(&space);
     scenario_free(scenario);
     return tally.differ > 0 ? 0 : 100 * tally.reused / tally.runs;
@@ -294,8 +293,10 @@ int main(int argc, char **argv)
            tally.met_again);
     uint32_t without_digest = count_turns_without_digest();
     printf("%" PRIu32 " of 12 turns after a crash end without a digest\n", without_digest);
-    uint64_t early = percent_ended_early();
+    uint64_t early = percent_ended_early(1u << VERIFY_CRASH | 1u << VERIFY_ISOLATE, true);
     printf("%" PRIu64 " %% of the runs with a permanent fault of a node end early\n", early);
+    uint64_t early_crashes = percent_ended_early(1u << VERIFY_CRASH, false);
+    printf("%" PRIu64 " %% of the runs with a crash of any duration end early\n", early_crashes);
     return tally.differ > 0 || tally.reused == 0 || tally.jumps == 0 || without_digest > 3 ||
-           early < 50;
+           early < 50 || early_crashes < 30;
 }

@@ -94,7 +94,7 @@ struct verify_when {
     sim_nsec at;
     sim_nsec since;      /* when the node entered the state */
     uint32_t node;       /* CAU_NO_NODE: no node has reported a state yet */
-    uint32_t absent;     /* nodes whose cluster software does not run */
+    uint32_t absent;     /* nodes whose cluster software does not run; 0 for a later fault */
     uint32_t restarting; /* nodes in that state */
     uint8_t state;       /* enum cau_node_state */
 };

@@ -23,7 +23,7 @@ static uint32_t count_absent(const struct scenario *scenario, const struct sim_w
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
 {
     struct verify_trial *trial = ctx;
-    if (trial->moments.nodes != NULL) {
+    if (trial->moments.nodes != NULL && trial->scenario->fault_count == 0) {
         trial->moments.absent = count_absent(trial->scenario, world);
     }
     if (!trial->over) {

@@ -47,7 +47,7 @@ static bool compare_with_replay(struct verify_id id)
     if (!verify_space_find(&pass.space, id, &placement)) {
         return false;
     }
-    if (id.faults == 1 && placement.faults[0].kind == VERIFY_DISK_FULL) {
+    if (id.faults > 0 && placement.faults[id.faults - 1].kind == VERIFY_DISK_FULL) {
         verify_run_full_disk(&pass.space, &placement, &fast);
     } else {
         verify_space_run(&pass.space, &placement, &fast, &size);
@@ -73,7 +73,7 @@ static void test_a_snapshot_gives_what_a_run_from_the_start_gives(void)
         compared +=
             compare_with_replay((struct verify_id){number, 1}); /* in a row, so they branch */
     }
-    for (uint64_t number = 0; number < 600; number += 2) {
+    for (uint64_t number = 0; number < 600; number++) {
         compared += compare_with_replay((struct verify_id){number, 2});
     }
     for (uint64_t number = 0; number < 300; number += 3) {
