@@ -62,6 +62,25 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->at_records = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(struct service_record));
 }
 
+/* A digest ends at `at_parts`. It adds some of these tables in another form; the others are
+ * scratch space or caches. */
+static void lay_out_unhashed(struct sim_world *w, const struct scenario *s, size_t *size)
+{
+    size_t n = s->node_count;
+
+    w->at_parts = reserve(size, 2 * n, sizeof(struct part)); /* those before and after */
+    w->at_replicas = reserve(size, n + 1, sizeof(struct replica));
+    w->at_slots = reserve(size, PROGRESS_SLOTS, sizeof(struct slot));
+    w->at_hash = reserve(size, w->hash_size, sizeof(uint32_t));
+    w->at_prospects = reserve(size, s->tied_count > 0 ? s->role_count : 0, sizeof(struct prospect));
+    w->at_copies = reserve(size, w->copy_count, sizeof(struct cau_copy));
+    w->at_earlier_records = reserve(size, w->copy_count, sizeof(struct cau_copy_record));
+    w->at_updates = reserve(size, s->update_count, sizeof(struct cau_update));
+    w->at_scratch = reserve(size, 6 * n + s->site_count, sizeof(uint32_t));
+    w->at_left = reserve(size, n, sizeof(uint32_t));
+    w->at_summary = reserve(size, 1, sizeof(struct summary));
+}
+
 /* Counts the timers of failures.c: one for each role, and one for each count that can expire. */
 static size_t count_failure_timers(const struct scenario *s)
 {
@@ -123,20 +142,7 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     lay_out_updates(w, s, &size);
     w->at_scans = reserve(&size, n * s->plugin_count, sizeof(uint32_t));
     w->at_ids = reserve(&size, u, sizeof(uint64_t));
-    /* A digest ends here. It adds some of the next tables in another form; the others are scratch
-     * space or caches. */
-    w->at_parts = reserve(&size, 2 * n, sizeof(struct part)); /* those before and after */
-    w->at_replicas = reserve(&size, n + 1, sizeof(struct replica));
-    w->at_slots = reserve(&size, PROGRESS_SLOTS, sizeof(struct slot));
-    w->at_hash = reserve(&size, hash_size, sizeof(uint32_t));
-    w->at_prospects =
-        reserve(&size, s->tied_count > 0 ? s->role_count : 0, sizeof(struct prospect));
-    w->at_copies = reserve(&size, w->copy_count, sizeof(struct cau_copy));
-    w->at_earlier_records = reserve(&size, w->copy_count, sizeof(struct cau_copy_record));
-    w->at_updates = reserve(&size, u, sizeof(struct cau_update));
-    w->at_scratch = reserve(&size, 6 * n + s->site_count, sizeof(uint32_t));
-    w->at_left = reserve(&size, n, sizeof(uint32_t));
-    w->at_summary = reserve(&size, 1, sizeof(struct summary));
+    lay_out_unhashed(w, s, &size);
     /* These fill up from their start and are mostly empty; only the part in use is ever
      * written, read or copied. */
     w->at_blobs = reserve(&size, PROGRESS_SLOTS, setup->progress_max);
