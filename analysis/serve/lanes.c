@@ -84,11 +84,14 @@ static void say_node(FILE *to, const struct run *run, const struct run_node *nod
                         : node->excluded ? "Excluded"
                         : *node->status  ? node->status
                                          : "No result";
-    markup_say(to, "<details><summary><bdi>%s</bdi> <span class=\"state %s\">%s</span>", node->name,
-               now && now->phase != RUN_PHASE_TURN
-                   ? "live"
-                   : markup_status_class(now || node->excluded ? state : run_node_verdict(node)),
-               state);
+    const char *class =
+        now && now->phase != RUN_PHASE_TURN
+            ? "live"
+            : markup_status_class(now || node->excluded ? state : run_node_verdict(node));
+    bool is_down = node->lane.now.down; /* then it waits for no turn, and takes no step */
+    markup_say(to, "<details><summary><bdi>%s</bdi> <span class=\"state %s\">%s%s</span>",
+               node->name, is_down ? "Failed" : class, is_down && now ? "Down" : state,
+               is_down && !now ? ", down" : "");
     markup_say(to, " <span class=\"note sentence\">%s%s</span>",
                !*node->why && node->service_failure ? node->service_failure : node->why,
                node->left_suspended ? ". It is still out of service" : "");

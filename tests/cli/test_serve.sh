@@ -96,9 +96,10 @@ page_has 'slow: Succeeded' '<main data-final>'
 want "no snapshot is left" [ -z "$(find "$tmp" -name '.snapshot*' -o -name 'live.*')" ]
 ends 0 simulate "$tmp/slow.json" --engine heap --out "$tmp/unwatched"
 want "snapshots do not change the run" diff -r "$tmp/live" "$tmp/unwatched"
-"$CAUCUS" simulate "$tmp/slow.json" --engine heap --speed 60 --out "$tmp/live" --force >/dev/null 2>&1 &
+"$CAUCUS" simulate "$tmp/slow.json" --engine heap --speed 60 --fault crash:node=node3,at=20s --out "$tmp/live" --force \
+    >/dev/null 2>&1 &
 simulation=$!
-until_shown 'slow: Updating' # and not the run that it will replace
+until_shown 'node3</bdi> <span class="state Failed">Down<' 'slow: Updating' # and not the run that it will replace
 kill "$simulation"
 wait "$simulation" 2>/dev/null || simulation=''
 page_has 'slow: Succeeded'
