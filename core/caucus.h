@@ -69,6 +69,10 @@ void cau_step(struct cau_core *core, const struct cau_event *event, struct cau_a
 /* When the core wants a TICK at the latest; CAU_NEVER when it only waits for news. */
 cau_msec cau_deadline(const struct cau_core *core);
 
+/* Returns whether the run only waits, and no time limit will end that unless the cluster changes.
+ */
+bool cau_is_stalled(const struct cau_core *core);
+
 void cau_status_of_run(const struct cau_core *core, struct cau_status_run *ret);
 void cau_status_of_node(const struct cau_core *core, uint32_t node, struct cau_status_node *ret);
 

@@ -326,6 +326,34 @@ void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
     }
 }
 
+/* Returns whether the node's timer only repeats a refused drain, with no limit on the repetitions.
+ */
+static bool polls_forever(const struct cau_core *core, const struct cau_node *node)
+{
+    if (node->state != CAU_NODE_SUSPENDING || node->step.phase != CAU_PHASE_PAUSE) {
+        return false;
+    }
+    return node->why == CAU_WHY_STORAGE_DEGRADED
+               ? core->plan.policy.suspend_timeout_ms == CAU_NEVER
+               : node->attempt.refused_since != CAU_NEVER && cau_service_others_out(core, node);
+}
+
+bool cau_is_stalled(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->heap_count; i++) {
+        if (!polls_forever(core, cau_node_at(core, cau_heap(core)[i]))) {
+            return false;
+        }
+    }
+    bool bans_only_retry =
+        core->bans.wake_at == CAU_NEVER || core->bans.wake_at == core->bans.retry_at;
+    bool is_at_work = core->state == CAU_RUN_UPDATING || core->state == CAU_RUN_STOPPING;
+    return is_at_work && cau_lock_held(core) && core->observer_count > 0 && core->quorate &&
+           core->stop_at == CAU_NEVER && core->phase_limit == CAU_NEVER && bans_only_retry &&
+           cau_closing_deadline(core) == CAU_NEVER &&
+           (cau_begin_until(core) == CAU_NEVER || core->now >= cau_begin_until(core));
+}
+
 cau_msec cau_run_deadline(const struct cau_core *core)
 {
     if (core->state == CAU_RUN_NEW || core->state >= CAU_RUN_REPORTING) {

@@ -375,7 +375,10 @@ static bool waits_without_limit(const struct sim_checker *c)
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         const struct turn_state *turn = &c->turns[n];
         const struct node_history *node = &c->nodes[n];
-        bool is_away = node->restarting || node->lost_at > MAX(node->up_at, 0);
+        bool is_awaited = turn->state == CAU_NODE_RESTARTING || turn->state == CAU_NODE_VERIFYING ||
+                          cau_reason_has(turn->why, CAU_REASON_REBOOT_TIMEOUT);
+        bool is_away = node->restarting || node->lost_at > MAX(node->up_at, 0) || c->splits > 0 ||
+                       (is_awaited && !turn->finished);
         if (policy->reboot_timeout_ms == CAU_NEVER && is_away) {
             return true;
         }

@@ -88,10 +88,10 @@ static const char *format_time(sim_nsec time, char buf[32])
 
 /* ---- recording ---- */
 
-/* Returns whether the update's flaws can make a node or a run fail for that reason. */
-static bool can_cause(const struct scenario_update *update, uint8_t why)
+/* Returns whether the update's flaws can make a node or a run fail for that reason. `downs_node`:
+ * the update has brought a node down. */
+static bool can_cause(const struct scenario_update *update, bool downs_node, uint8_t why)
 {
-    bool downs_node = update->fate == FATE_KILLS || update->fate == FATE_CRASHES;
     bool harms_service = update->break_count + update->destabilize_count > 0;
     bool impairs = impairment_texts[update->impairs] != NULL;
     switch (why) {
@@ -126,9 +126,12 @@ static bool can_cause(const struct scenario_update *update, uint8_t why)
 }
 
 static void record_update(struct sim_history *history, const struct scenario *scenario,
-                          const struct scenario_update *update)
+                          const struct scenario_update *update, bool downs_node)
 {
     STRV harms = {0};
+    for (uint32_t i = 0; i < update->break_count; i++) {
+        strv_add_once(&history->broken_services, scenario->services[update->breaks[i]].name);
+    }
     if (fate_texts[update->fate] != NULL) {
         strv_add(&harms, fate_texts[update->fate]);
     }
@@ -154,7 +157,7 @@ static void record_update(struct sim_history *history, const struct scenario *sc
         CAU_OWNED char *line = xasprintf("the update %s %s", update->id, list);
         strv_add_once(&history->bad_updates, line);
         for (uint32_t why = 0; why < cau_words_reason.count; why++) {
-            if (can_cause(update, (uint8_t)why)) {
+            if (can_cause(update, downs_node, (uint8_t)why)) {
                 strv_add_once(&history->symptoms, cau_word_reason((uint8_t)why));
             }
         }
@@ -275,6 +278,23 @@ static void record_faults(struct sim_history *history, const struct sim_world *w
     }
 }
 
+static void record_node(struct sim_history *history, const struct sim_world *world, uint32_t index)
+{
+    const struct scenario *scenario = sim_world_scenario(world);
+    struct sim_node_truth node;
+    sim_world_node(world, index, &node);
+    history->nodes[index].is_down = node.power == SIM_OFF || node.power == SIM_HANG;
+    if (node.power != SIM_OFF || !sim_world_is_killed(world, index)) {
+        return;
+    }
+    strv_add_once(&history->broken_nodes, scenario->nodes[index].name);
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        if (sim_world_update_harms(world, index, i)) {
+            record_update(history, scenario, &scenario->updates[i], true);
+        }
+    }
+}
+
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
 {
     struct sim_history *history = ctx;
@@ -282,13 +302,37 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     if (history->is_over) {
         return;
     }
+    if (history->nodes == NULL) {
+        history->nodes = xcalloc(scenario->node_count, sizeof *history->nodes);
+    }
     record_faults(history, world, event);
+    if (event->node != CAU_NO_NODE && !history->has_ended) {
+        record_node(history, world, event->node);
+    }
     if (event->kind == SIM_INSTALLING) {
-        record_update(history, scenario, &scenario->updates[event->value]);
+        record_update(history, scenario, &scenario->updates[event->value], false);
     } else if (event->kind == SIM_INSTALLED) {
         record_installation(history, scenario, event);
     } else if (event->kind == SIM_COORDINATOR_ENDED || event->kind == SIM_COORDINATOR_DIED) {
         record_marks(history, world);
+        for (uint32_t i = 0; i < scenario->node_count; i++) {
+            record_node(history, world, i);
+        }
+        history->has_ended = true;
+    }
+}
+
+static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
+{
+    struct sim_history *history = ctx;
+    struct sim_node_history *nodes = history->nodes;
+    (void)coordinator;
+    history->has_ended = false;
+    if (record->type == CAU_REC_NODE_RESULT) {
+        nodes[record->node].state = cau_result_state(record->status, record->why);
+    } else if (record->type == CAU_REC_NODE_STATUS && record->node != CAU_NO_NODE) {
+        nodes[record->node].state = record->state;
+        nodes[record->node].why = record->why;
     }
 }
 
@@ -300,7 +344,8 @@ static void on_run_over(void *ctx, const struct sim_world *world)
 
 struct sim_watch sim_history_watch(struct sim_history *history)
 {
-    return (struct sim_watch){.ctx = history, .event = on_event, .run_over = on_run_over};
+    return (struct sim_watch){
+        .ctx = history, .event = on_event, .record = on_record, .run_over = on_run_over};
 }
 
 void sim_history_clear(struct sim_history *history)
@@ -313,6 +358,9 @@ void sim_history_clear(struct sim_history *history)
     strv_clear(&history->unmarked_copies);
     strv_clear(&history->unnoticed);
     strv_clear(&history->symptoms);
+    strv_clear(&history->broken_nodes);
+    strv_clear(&history->broken_services);
+    free(history->nodes);
     cau_groups_clear(&history->failed_installations);
     cJSON_Delete(history->marks);
 }
@@ -430,14 +478,24 @@ static void put_bad_updates(cJSON *list, const struct sim_history *history,
     }
 }
 
+static cJSON *create_names(const struct strv *names)
+{
+    return names->count > 0
+               ? cJSON_CreateStringArray((const char *const *)names->list, (int)names->count)
+               : cJSON_CreateArray();
+}
+
 static void put_causes(cJSON *simulation, const struct sim_history *history,
                        const struct scenario *scenario)
 {
-    cJSON *symptoms = json_set(simulation, "Symptoms", cJSON_CreateArray());
-    for (uint32_t i = 0; i < history->symptoms.count; i++) {
-        json_append(symptoms, cJSON_CreateString(history->symptoms.list[i]));
-    }
+    cJSON *symptoms = json_set(simulation, "Symptoms", create_names(&history->symptoms));
+    json_set(simulation, "BrokenNodes", create_names(&history->broken_nodes));
+    json_set(simulation, "BrokenServices", create_names(&history->broken_services));
+    cJSON *down = json_set(simulation, "Down", cJSON_CreateArray());
     for (uint32_t i = 0; i < scenario->node_count; i++) {
+        if (history->nodes != NULL && history->nodes[i].is_down) {
+            json_append(down, cJSON_CreateString(scenario->nodes[i].name));
+        }
         uint8_t mark = scenario->nodes[i].mark;
         if (mark != CAU_WHY_NONE && mark != CAU_WHY_UNCHECKED) {
             json_append(symptoms, cJSON_CreateString(cau_word_reason(mark)));
@@ -451,8 +509,7 @@ static void put_causes(cJSON *simulation, const struct sim_history *history,
             list_targets(&nodes, scenario, &scenario->faults[i], &history->faults[i]);
         }
         if (nodes.count > 0) {
-            json_append(powerless,
-                        cJSON_CreateStringArray((const char *const *)nodes.list, (int)nodes.count));
+            json_append(powerless, create_names(&nodes));
         }
         defect |= scenario->faults[i].kind == FAULT_NO_RETURN && history->faults[i].count > 0;
     }
@@ -505,6 +562,40 @@ static void put_other_runs(cJSON *list, const struct sim_history *history,
     }
 }
 
+/* Returns what a run that does not end waits for, malloc'd. Nodes that only wait for other nodes
+ * are left out. */
+static char *describe_wait(const struct sim_history *history, const struct sim_outcome *outcome,
+                           const cJSON *context)
+{
+    const struct scenario *scenario = outcome->event_log.scenario;
+    CAU_GROUPS waits = {0};
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct sim_node_history *node = &history->nodes[i];
+        bool is_held = node->why != CAU_WHY_NONE && node->why != CAU_WHY_PARALLEL_LIMIT;
+        if (!cau_final(node->state) && (is_held || node->state != CAU_NODE_WAITING)) {
+            const char *why = is_held ? cau_sentence_reason(node->why) : "";
+            CAU_OWNED char *wait = xasprintf("%s%s%.*s", cau_word_node_state(node->state),
+                                             is_held ? ": " : "", (int)strcspn(why, ";"), why);
+            cau_groups_add(&waits, scenario->nodes[i].name, wait);
+        }
+    }
+    CAU_TEXT(text);
+    cau_text_say(&text, "the run never ends");
+    for (size_t i = 0; i < waits.count; i++) {
+        CAU_OWNED char *nodes = cau_join_nodes(&waits.list[i].names, context);
+        cau_text_printf(&text, "%s %s (%s)", i == 0 ? ": it waits for" : ", and for", nodes,
+                        waits.list[i].text);
+    }
+    CAU_OWNED char *limits =
+        sim_endless_limits(&scenario->coordinators[sim_principal(outcome)].options.policy, NULL);
+    if (outcome->by_rival) {
+        cau_text_say(&text, "; give_up sets no limit within 30 days");
+    } else if (limits != NULL) {
+        cau_text_printf(&text, "; \"never\" is set for %s", limits);
+    }
+    return cau_text_take(&text);
+}
+
 cJSON *sim_context_of(const struct sim_history *history, const struct sim_outcome *outcome)
 {
     const struct scenario *scenario = outcome->event_log.scenario;
@@ -546,6 +637,13 @@ cJSON *sim_context_of(const struct sim_history *history, const struct sim_outcom
     put_bad_updates(json_set(simulation, "BadUpdates", cJSON_CreateArray()), history, scenario);
     put_causes(simulation, history, scenario);
     put_other_runs(json_set(simulation, "OtherRuns", cJSON_CreateArray()), history, outcome);
+    if (outcome->by_rival) {
+        json_set(simulation, "OtherTool", cJSON_CreateTrue());
+    }
+    if (sim_is_endless(outcome)) {
+        CAU_OWNED char *wait = describe_wait(history, outcome, context);
+        json_set_string(simulation, "Endless", wait);
+    }
     if (sim_hidden_failures(outcome) > 0) {
         json_set(simulation, "HiddenFailures", cJSON_CreateNumber(sim_hidden_failures(outcome)));
     }

@@ -13,17 +13,26 @@ struct sim_fault_history {
     uint32_t attributed; /* the count at its latest event */
 };
 
+struct sim_node_history {
+    uint8_t state, why; /* by its latest record */
+    bool is_down;
+};
+
 /* Begins as zeroes. */
 struct sim_history {
     struct sim_fault_history *faults;
     uint32_t fault_count;
-    struct strv bad_updates;                /* the descriptions of those that a node has tried */
-    struct strv symptoms;                   /* the reasons that those can cause */
+    struct strv bad_updates;     /* the descriptions of those that a node has tried */
+    struct strv symptoms;        /* the reasons that those can cause */
+    struct strv broken_nodes;    /* those have brought them down */
+    struct strv broken_services; /* those keep them from running on some node */
+    struct sim_node_history *nodes;
     struct cau_groups failed_installations; /* of updates that can also succeed */
     struct strv unmarked_copies; /* nodes without a mark that keep a suspect which was undone */
     struct strv unnoticed;       /* updates that make a service fail, although no node is marked */
     cJSON *marks;                /* when a coordinator last ended */
     bool undid_restart; /* an update with a restart was undone; it may stand for a kernel */
+    bool has_ended;     /* no coordinator has written a record since one ended */
     bool is_over;
 };
 

@@ -4,7 +4,7 @@
 #include "core/util/owned.h"
 #include "core/util/strv.h"
 #include "scenarios/format/expect.h"
-#include "sim/run/play.h"
+#include "sim/run/rival_notes.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,6 +25,12 @@ uint32_t sim_closing(const struct sim_outcome *outcome)
     uint32_t rollback = scenario_rollback_of(outcome->event_log.scenario, principal);
     return rollback != CAU_NO_NODE && outcome->coordinators[rollback].status.touched ? rollback
                                                                                      : principal;
+}
+
+bool sim_is_endless(const struct sim_outcome *outcome)
+{
+    const struct sim_outcome_coordinator *o = &outcome->coordinators[sim_principal(outcome)];
+    return o->started && !o->ended && !o->died && !sim_paused(outcome);
 }
 
 uint32_t sim_hidden_failures(const struct sim_outcome *outcome)
@@ -86,10 +92,11 @@ char *sim_report_of(const struct sim_outcome *outcome, uint32_t coordinator, cha
     const struct sim_outcome_coordinator *own = &outcome->coordinators[coordinator];
     bool what_if = (own->status.notes & CAU_NOTE_WHAT_IF) != 0;
     const struct sim_service_log *log = &outcome->event_log.services;
+    struct cau_status_run status = own->status;
+    status.no_witness |= own->rival != NULL && own->rival->no_witness;
     const struct cau_findings findings = {
-        .status = &own->status,
+        .status = &status,
         .ending = sim_ending_of(own),
-        .has_closing_look = !outcome->by_rival,
         .failures = coordinator < log->bans_count ? &log->bans[coordinator] : NULL,
         .cluster_name = outcome->event_log.scenario->cluster};
     char *services = what_if ? NULL : sim_outcome_text(outcome, 0, SIM_TEXT_SERVICES, NULL);

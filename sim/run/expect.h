@@ -8,6 +8,9 @@
 uint32_t sim_principal(const struct sim_outcome *outcome);
 /* The automatic rollback after the principal, if that took the lock; otherwise the principal. */
 uint32_t sim_closing(const struct sim_outcome *outcome);
+
+/* Returns whether the principal still waited when simulated time ran out, and was not paused. */
+bool sim_is_endless(const struct sim_outcome *outcome);
 /* Counts the runs besides these two that took the lock and ended without success. */
 uint32_t sim_hidden_failures(const struct sim_outcome *outcome);
 

@@ -11,8 +11,10 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-#define TICKS_AT_ONCE 100000u /* more at one moment: the decider does not get on */
+#define TICKS_AT_ONCE 100000u             /* more at one moment: the decider does not get on */
+#define STALL (INT64_C(600) * 1000000000) /* it spans several views and renewals of the lock */
 
 /* --- The end of a coordinator --- */
 
@@ -78,9 +80,8 @@ static void on_action(void *ctx, const struct cau_action *action)
     if (watch != NULL && watch->record != NULL) {
         watch->record(watch->ctx, h->index, &action->record);
     }
-    if (action->record.type == CAU_REC_CLUSTER_RESULT && h->play->outcome.by_rival &&
-        !h->play->options.quiet) {
-        h->outcome->missing_notes = sim_rival_notes_find(h) & ~action->record.notes;
+    if (h->play->outcome.by_rival && !h->play->options.quiet) {
+        sim_rival_notes_add(h, &action->record);
     }
     if (action->record.canary && action->record.status == CAU_STATUS_SUCCEEDED &&
         !h->play->options.quiet) {
@@ -227,11 +228,33 @@ static struct cau_event now_event(const struct sim_host *h, enum cau_event_kind 
                               .at = sim_world_clock(world, h->index, sim_world_now(world))};
 }
 
+/* Skips the rest of the simulated time if only a further random fault could end the run's wait.
+ * Weeks of idle turns would cost as much as thousands of runs. */
+static bool skip_stall(struct sim_host *h, sim_nsec now)
+{
+    struct sim_play *play = h->play;
+
+    if (h->stalled) {
+        play->stuck = true;
+        sim_world_yield(play->stage.world);
+    } else if (!cau_is_stalled(h->driver.state) || !sim_world_is_still(play->stage.world)) {
+        h->moved_at = now;
+    } else if (now - h->moved_at >= STALL) {
+        h->stalled = true;
+        sim_world_stop_faults(play->stage.world, now);
+        sim_world_wake(play->stage.world, h->index, MAX(now, play->rested + play->options.limit));
+    }
+    return h->stalled;
+}
+
 static void tick(struct sim_host *h)
 {
     struct cau_event event = now_event(h, CAU_EV_TICK);
     sim_nsec now = sim_world_now(h->play->stage.world);
 
+    if (h->may_stall && skip_stall(h, now)) {
+        return;
+    }
     h->ticks = h->ticked_at == now ? h->ticks + 1 : 0;
     h->ticked_at = now;
     if (h->ticks > TICKS_AT_ONCE) {
@@ -276,6 +299,9 @@ static void prepare(struct sim_host *h)
     if (strcmp(h->driver.ops->name, cau_decider_core.name) != 0) {
         sim_world_set_rival(h->play->stage.world, h->index);
     }
+    CAU_OWNED char *limits = sim_endless_limits(&plan->plan.policy, NULL);
+    h->may_stall = limits != NULL && h->driver.ops == &cau_decider_core;
+    h->moved_at = sim_world_now(h->play->stage.world);
 }
 
 static void fail_to_start(struct sim_host *h, char *why)
@@ -377,7 +403,9 @@ static void start(struct sim_host *h)
 
 void sim_host_event(struct sim_host *h, const struct cau_event *event)
 {
-    turn(h, event);
+    if (!h->stalled) {
+        turn(h, event);
+    }
 }
 
 void sim_host_news(struct sim_host *h, enum sim_news what, uint32_t detail)

@@ -1,5 +1,6 @@
 /* What has come of a run: its texts are made from recordings and event log when somebody asks. */
 #include "core/util/alloc.h"
+#include "core/util/text.h"
 #include "sim/run/play.h"
 #include "sim/run/rival_notes.h"
 
@@ -43,8 +44,10 @@ char *sim_outcome_text(const struct sim_outcome *outcome, uint32_t coordinator, 
     if (rc < 0) {
         abort();
     }
-    if (what == SIM_TEXT_RECORDS && outcome->coordinators[coordinator].missing_notes != 0) {
-        sim_rival_notes_insert(&sink.data, outcome->coordinators[coordinator].missing_notes);
+    if (what == SIM_TEXT_RECORDS && outcome->coordinators[coordinator].rival != NULL &&
+        sink.data != NULL) {
+        sim_rival_notes_insert(&sink.data, outcome->coordinators[coordinator].rival,
+                               &outcome->plans->of[coordinator].names);
         sink.size = strlen(sink.data);
     }
     if (ret_size != NULL) {
@@ -65,11 +68,29 @@ bool sim_paused(const struct sim_outcome *outcome)
     return false;
 }
 
+char *sim_endless_limits(const struct cau_policy *policy, const struct cau_policy *except)
+{
+    struct cau_text names = {0};
+
+#define ADD(member, name)                                                                          \
+    if (policy->member == CAU_NEVER && policy->stop_after_ms == CAU_NEVER &&                       \
+        !(except != NULL && except->member == CAU_NEVER && except->stop_after_ms == CAU_NEVER)) {  \
+        cau_text_item(&names, " and ", name);                                                      \
+    }
+    ADD(reboot_timeout_ms, "reboot_timeout_minutes")
+    ADD(quorum_wait_ms, "quorum_wait_minutes")
+    ADD(storage_repair_timeout_ms, "wait_for_storage_repair_timeout_minutes")
+    ADD(suspend_timeout_ms, "suspend_cluster_node_timeout_minutes")
+#undef ADD
+    return names.size > 0 ? cau_text_take(&names) : NULL;
+}
+
 void sim_outcome_done(struct sim_outcome *outcome)
 {
     for (uint32_t c = 0; c < outcome->coordinator_count; c++) {
         cau_recording_done(&outcome->coordinators[c].recording);
         free(outcome->coordinators[c].error);
+        free(outcome->coordinators[c].rival);
     }
     free(outcome->coordinators);
     free(outcome->suspends);

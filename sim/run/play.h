@@ -27,10 +27,13 @@ struct sim_host {
     uint32_t index;
     uint32_t ticks; /* at this moment */
     sim_nsec ticked_at;
+    sim_nsec moved_at;     /* the last tick at which the run was not stalled */
     cau_msec update_began; /* of an automatic rollback */
     uint8_t run_state;     /* last seen */
     enum cau_turn_part cut;
     bool made, dying;
+    bool may_stall;      /* the core decides, and one of its time limits is "never" */
+    bool stalled;        /* for good, so it sleeps until the limit of simulated time */
     bool may_die_within; /* a turn: the scenario has a fault for that */
 };
 

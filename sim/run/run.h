@@ -71,8 +71,7 @@ struct sim_outcome_coordinator {
     uint64_t turns;
     uint64_t digest; /* of its decider as it stood last; 0: it never started */
     int exit;        /* enum cau_exit; CAU_EXIT_INTERNAL after an error, or if it never ended */
-    /* Of another tool: the notes that its result lacks; see rival_notes.h. */
-    uint32_t missing_notes;
+    struct sim_rival_result *rival; /* see rival_notes.h; NULL for the core, and in a quiet run */
     bool started, ended, died;
     char *error; /* why it could not start or go on, a sentence, or NULL */
 };
@@ -165,5 +164,9 @@ char *sim_outcome_text(const struct sim_outcome *outcome, uint32_t coordinator, 
 
 /* Did the run not end because it is paused, and nobody resumes or stops it? */
 bool sim_paused(const struct sim_outcome *outcome);
+
+/* Returns the options whose value "never" lets a run wait forever, as "a and b" (malloc'd), or NULL
+ * if there is none. It omits those that do so in `except` too, which may be NULL. */
+char *sim_endless_limits(const struct cau_policy *policy, const struct cau_policy *except);
 
 #endif

@@ -60,6 +60,22 @@ sim_nsec sim_world_stop_faults(struct sim_world *w, sim_nsec keep_until)
     return last;
 }
 
+bool sim_world_is_still(const struct sim_world *w)
+{
+    for (uint32_t i = 0; i < w->notes_used; i++) {
+        const struct note *timer = &notes(w)[i];
+        if (timer->place != NONE &&
+            !(timer->kind == TIMER_FAULT && w->scenario->faults[timer->subject].when.repeats)) {
+            return false;
+        }
+    }
+    uint32_t coordinators = 0;
+    for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
+        coordinators += coords(w)[c].alive || sim_due(w, c, TIMER_START);
+    }
+    return coordinators == 1;
+}
+
 sim_nsec sim_world_last_crash(const struct sim_world *w)
 {
     sim_nsec last = 0;

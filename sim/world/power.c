@@ -271,14 +271,16 @@ void sim_power_step(struct sim_world *w, uint32_t node)
     if (w->ports) {
         sim_engine_ops(w)->power(w->ports->engine, node, false);
     }
-    sim_happen_node(w, SIM_POWERED_OFF, node, 0);
-    if (!n->no_return && !n->stays_off) {
-        sim_power_boot(w, node);
-        return;
-    }
-    if (!n->stays_off) {
+    bool boots = !n->no_return && !n->stays_off;
+
+    if (n->no_return && !n->stays_off) { /* before the event, which dates the fault */
         n->no_return = false;
         sim_fault_bites(w, FAULT_NO_RETURN, node);
+    }
+    sim_happen_node(w, SIM_POWERED_OFF, node, 0);
+    if (boots) {
+        sim_power_boot(w, node);
+        return;
     }
     n->broken = true; /* nothing but a human switches it on */
     n->next_boot = CAU_BOOT_FULL;

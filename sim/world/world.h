@@ -145,6 +145,8 @@ void sim_world_extend_fault(struct sim_world *world, uint32_t fault, sim_nsec en
  * done, and draws no new ones. Returns the time of the last remaining one, but at least the present
  * and `keep_until`. */
 sim_nsec sim_world_stop_faults(struct sim_world *world, sim_nsec keep_until);
+/* Returns whether nothing is pending but coordinators' own timers and faults that repeat. */
+bool sim_world_is_still(const struct sim_world *world);
 /* The time of the last crash, past or pending, that an update has scheduled; 0 if there is none. */
 sim_nsec sim_world_last_crash(const struct sim_world *world);
 /* Is the node down, and does an update keep it from booting again? */

@@ -95,11 +95,15 @@ static char *format_verdict(const struct cau_report *report, const struct cau_it
     if (current > 0 && current == items->node_count) {
         cau_text_say(&text, ", nothing to install");
     } else if (items->node_count > 0) {
-        cau_text_printf(&text, ", %zu of %zu node%s %s", items->nodes_changed, items->node_count,
+        cau_text_printf(&text, ", %zu of %zu node%s %s",
+                        items->nodes_changed - items->nodes_partial, items->node_count,
                         items->node_count == 1 ? "" : "s",
                         report->rollback ? "rolled back" : "updated");
     }
     cau_text_say(&text, cau_context_scope(items->context));
+    if (items->nodes_partial > 0) {
+        cau_text_printf(&text, ", %zu unfinished", items->nodes_partial);
+    }
     if (current > 0 && current < items->node_count) {
         cau_text_printf(&text, ", %zu had nothing to install", current);
     }

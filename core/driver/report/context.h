@@ -13,6 +13,10 @@
  *         "LostPower": [["n1"]],                                  the nodes of each fault `crash`
  *         "BadUpdates": ["the update kernel does not boot"],      those that a node has tried
  *         "Symptoms": ["RebootTimeout"],                          the reasons that they can cause
+ *         "BrokenNodes": ["n2"],                                  they have brought these down
+ *         "BrokenServices": ["web"],                              and can keep these from running
+ *         "Down": ["n1", "n2"],                                   at the end, whatever the run
+ * knows "Endless": "the run never ends: ...", "OtherTool": true, Caucus did not decide
  *         "HardwareDefect": true,                                 one has kept a node from booting
  *         "OtherRuns": ["night1: Succeeded"],
  *         "HiddenFailures": 1,                                    of those, if any did not succeed

@@ -105,8 +105,8 @@ static void set_verdict(cJSON *result, const struct cau_findings *findings)
          status.why == CAU_WHY_LOCK_UNAVAILABLE) &&
         (status.notes & CAU_NOTE_NO_QUORUM) == 0;
     set_if_true(result, "Observed",
-                has_result && findings->has_closing_look && status.touched && !superseded &&
-                    status.why != CAU_WHY_BACKEND_LOST && (status.notes & blind) == 0);
+                has_result && status.touched && !superseded && status.why != CAU_WHY_BACKEND_LOST &&
+                    (status.notes & blind) == 0);
 }
 
 void cau_findings_fold(cJSON *result, const struct cau_findings *findings, const char *services,
@@ -116,7 +116,7 @@ void cau_findings_fold(cJSON *result, const struct cau_findings *findings, const
     if (services != NULL) {
         cau_standing_read_services(&standing, services, until, findings->replicated);
     }
-    if (findings->ending.died && cJSON_IsNull(json_get(result, "ClusterName"))) {
+    if (findings->cluster_name != NULL && cJSON_IsNull(json_get(result, "ClusterName"))) {
         json_set_string(result, "ClusterName", findings->cluster_name);
     }
     set_verdict(result, findings);

@@ -34,7 +34,6 @@ struct cJSON;
 struct cau_findings {
     const struct cau_status_run *status; /* the decider's */
     struct cau_ending ending;
-    bool has_closing_look; /* the decider ends its runs with one, as the core does */
     bool disk_full;
     const char *plan_problem;
     const char *cluster_name;               /* for a run without a result, which would have it */

@@ -57,6 +57,23 @@ static bool may_be_an_update(const struct cau_report *report, unsigned marks)
     return possible;
 }
 
+/* Returns whether the run ends without a node or service that a simulated bad update has broken.
+ * Unlike a reason, this does not depend on what the decider has noticed. */
+static bool shows_damage(const struct item_sources *from)
+{
+    STRV nodes = cau_context_lines(from->simulation, "BrokenNodes");
+    STRV down = cau_context_lines(from->simulation, "Down");
+    STRV services = cau_context_lines(from->simulation, "BrokenServices");
+    bool found = false;
+    for (uint32_t i = 0; i < nodes.count; i++) {
+        found |= strv_contains(&down, nodes.list[i]);
+    }
+    for (uint32_t i = 0; i < services.count; i++) {
+        found |= strv_contains(&from->report->standing.services_down, services.list[i]);
+    }
+    return found;
+}
+
 /* Returns whether the run or a mark shows a failure that the simulated bad updates can cause. */
 static bool shows_symptom(const struct item_sources *from)
 {
@@ -82,7 +99,7 @@ static enum cau_item_id judge_simulated(const struct item_sources *from)
                    ? CAU_ITEM_ATTEMPT_BLAMED
                    : CAU_ITEM_NO_BLAME;
     }
-    if (shows_symptom(from)) {
+    if (shows_damage(from) || shows_symptom(from)) {
         return CAU_ITEM_UPDATE_BLAMED;
     }
     return json_get_bool(from->simulation, "HardwareDefect") &&
@@ -113,7 +130,7 @@ void items_add_blame(const struct item_sources *from)
          */
         bool has_cause = from->report->node_count > 0 &&
                          !cau_reason_has(from->report->first_cause.why, CAU_REASON_CANCELS_RUN);
-        if (!succeeded && (simulated || has_cause)) {
+        if ((!succeeded && (simulated || has_cause)) || shows_damage(from)) {
             CAU_ADD(from->items,
                     simulated ? judge_simulated(from) : judge_real(from->report, marks), 0);
         }

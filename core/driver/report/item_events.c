@@ -132,11 +132,30 @@ static void add_remarks(struct cau_items *items, const struct cau_report *report
     }
 }
 
+static void add_banned_copies(struct cau_items *items, const struct cau_standing *standing)
+{
+    for (size_t i = 0; i < standing->ban_count; i++) {
+        const struct cau_banned_copy *ban = &standing->bans[i];
+        if (!ban->is_promoted) {
+            CAU_ADD(items, CAU_ITEM_CANNOT_TAKE_OVER, .node = ban->node, .service = ban->service);
+        }
+    }
+}
+
 static void add_report(const struct item_sources *from, const struct cau_report *report)
 {
+    /* A ban is the effect of a failure, unless it has stopped the run. */
+    bool is_last = report == from->last, is_cause = report->error.why == CAU_WHY_COPY_BANNED;
+    if (is_last && is_cause) {
+        add_banned_copies(from->items, &report->standing);
+    }
     items_add_failures(from, report);
     if (report == from->report) {
+        items_add_simulated(from, CAU_ITEM_ENDLESS, "Endless", 1);
         items_add_blame(from);
+    }
+    if (is_last && !is_cause) {
+        add_banned_copies(from->items, &report->standing);
     }
     items_add_retries(from->items, report);
     add_downtime(from, report);
@@ -153,24 +172,28 @@ static void add_lost_writes(struct cau_items *items, const struct cau_report *re
     }
 }
 
-static void add_banned_copies(struct cau_items *items, const struct cau_standing *standing)
+/* Names the nodes that a bad update has brought down, unless the run reports them all as failed. */
+static void add_broken_nodes(const struct item_sources *from)
 {
-    for (size_t i = 0; i < standing->ban_count; i++) {
-        const struct cau_banned_copy *ban = &standing->bans[i];
-        if (!ban->is_promoted) {
-            CAU_ADD(items, CAU_ITEM_CANNOT_TAKE_OVER, .node = ban->node, .service = ban->service);
-        }
+    STRV nodes = cau_context_lines(from->simulation, "BrokenNodes");
+    bool is_news = false;
+    for (uint32_t i = 0; i < nodes.count; i++) {
+        const struct cau_node_result *node = cau_report_node(from->report, nodes.list[i]);
+        is_news |= node->changed && !node->has_failed;
+    }
+    if (is_news) {
+        CAU_ADD(from->items, CAU_ITEM_BROUGHT_DOWN, .nodes = &nodes);
     }
 }
 
 void items_add_events(const struct item_sources *from)
 {
     struct cau_items *items = from->items;
-    add_lost_writes(items, from->report); /* before all else [SPEC 9.25] */
-    add_lost_writes(items, from->last);
-    add_banned_copies(items, &from->last->standing);
     items_add_simulated(from, CAU_ITEM_BAD_UPDATE, "BadUpdates", FAULTS_KEPT);
     items_add_simulated(from, CAU_ITEM_FAULT, "Faults", FAULTS_KEPT);
+    add_broken_nodes(from);
+    add_lost_writes(items, from->report); /* before all else that the run has found [SPEC 9.25] */
+    add_lost_writes(items, from->last);
     items_add_simulated(from, CAU_ITEM_OTHER_RUN, "OtherRuns", 0);
     add_report(from, from->report);
     if (from->last != from->report) {

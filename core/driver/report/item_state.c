@@ -202,6 +202,8 @@ static void add_lags(const struct item_sources *from)
             bool installed =
                 has_installed(node) || (is_complete && json_get_bool(node->json, "DetailsMissing"));
             items->nodes_changed += installed;
+            items->nodes_partial +=
+                installed && (lag == CAU_ITEM_PARTLY_UPDATED || lag == CAU_ITEM_UPDATE_UNFINISHED);
             items->nodes_current += is_complete && !installed;
         }
     }
@@ -281,9 +283,20 @@ static void add_replaced_edits(const struct item_sources *from)
     }
 }
 
+static void add_unnoticed_losses(const struct item_sources *from)
+{
+    STRV down = cau_context_lines(from->simulation, "Down");
+    for (uint32_t i = 0; !from->last->changed_nothing && i < down.count; i++) {
+        if ((cau_report_node(from->last, down.list[i])->conditions & CAU_CONDITIONS_ABSENT) == 0) {
+            CAU_ADD(from->items, CAU_ITEM_REALLY_DOWN, .node = down.list[i]);
+        }
+    }
+}
+
 void items_add_end_state(const struct item_sources *from)
 {
     add_health(from->items, from->last);
+    add_unnoticed_losses(from);
     add_lags(from);
     STRV warnings = cau_context_lines(from->items->context, "Warnings");
     for (uint32_t i = 0; i < warnings.count; i++) {

@@ -321,6 +321,11 @@ void items_add_steps(const struct item_sources *from)
     struct cau_items *items = from->items;
     const struct cau_report *report = from->last;
     advise_on_damage(from);
+    if (json_get_bool(from->simulation, "OtherTool")) { /* Caucus cannot continue its run */
+        cau_items_add_repairs(items, &report->standing);
+        advise_on_absences(items, report);
+        return;
+    }
     if (report->interrupted && *report->run_id == '\0') { /* it never had the lock */
         CAU_ADD(items, CAU_ADVICE_RUN_AGAIN, 0);
         return;
@@ -341,6 +346,9 @@ void items_add_steps(const struct item_sources *from)
     bool is_complete = advise_on_crashes(items, report);
     bool has_mark_steps =
         from->simulation != NULL ? add_simulated_mark_step(from) : add_stored_steps(items, report);
+    if (json_get(from->simulation, "Endless") != NULL) {
+        return;
+    }
     const char *question = find_open_question(report, has_mark_steps);
     if (question != NULL) {
         CAU_ADD(items, CAU_ADVICE_SHOW_STATUS, .detail = question);

@@ -73,6 +73,7 @@ struct cau_items {
     /* All nodes; 0 if the run was not about updating them. */
     size_t node_count;
     size_t nodes_changed; /* of those: they have something that the run installed or rolled back */
+    size_t nodes_partial; /* of the changed ones: their update is not complete */
     size_t nodes_current; /* they had nothing to install */
 };
 

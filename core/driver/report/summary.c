@@ -134,8 +134,9 @@ static void print_report(FILE *file, const struct cau_report *report, const cJSO
 {
     CAU_ITEMS items;
     cau_items_of_run(&items, report, NULL, context);
+    bool is_unfinished = report->interrupted || cau_items_find(&items, CAU_ITEM_ENDLESS) != NULL;
     fprintf(file, "Cluster   %s\nRun       %s\nStatus    %s%s\n", or_dash(report->cluster),
-            or_dash(report->run_id), report->interrupted ? "Unfinished" : or_dash(report->status),
+            or_dash(report->run_id), is_unfinished ? "Unfinished" : or_dash(report->status),
             report->left_out.count > 0 ? ", with omissions" : "");
     bool is_cause = is_stop_the_cause(report, &items);
     cau_account_print(file, &items, is_cause ? "Simulated|Because|Now" : "Simulated|Cause|Now");
@@ -147,7 +148,7 @@ static void print_report(FILE *file, const struct cau_report *report, const cJSO
     cau_left_out_append(&omissions, &report->left_out, OMISSIONS_LISTED);
     fputs(omissions.data, file);
     cau_account_print(file, &items, "WARNING|At risk|Quorum");
-    if (!report->interrupted) {
+    if (!is_unfinished) {
         fprintf(file, "Started   %s\nDuration  %s\n", or_dash(report->start),
                 cau_format_stored_duration(report->duration, (char[32]){0}));
     }

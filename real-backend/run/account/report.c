@@ -122,7 +122,6 @@ int run_write_report(struct run *run)
     CAU_OWNED char *problem = describe_plan_problem(&request.plan);
     const struct cau_findings findings = {.status = &status,
                                           .ending = ending_of(run),
-                                          .has_closing_look = true,
                                           .disk_full = run->disk_full,
                                           .plan_problem = problem,
                                           .cluster_argument = commands.cluster,

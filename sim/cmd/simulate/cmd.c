@@ -358,7 +358,7 @@ static void print_end(const struct sim_outcome *outcome, const char *records,
             cau_brief_of_report(&brief, &report, NULL, result->context);
             printf("\n%s\n", brief.verdict); /* the status has scrolled away */
         }
-    } else if (sim_ending_of(o).died) {
+    } else if (sim_ending_of(o).died || sim_is_endless(outcome)) {
         cau_print_run_summary(result->report, result->rollback, result->context);
     } else if (sim_paused(outcome)) {
         puts("The run is paused, and no request in the scenario continues or stops it.");
@@ -414,7 +414,7 @@ static bool wants_last_screen(const struct request *r, const struct sim_outcome 
 {
     const struct sim_outcome_coordinator *o = &outcome->coordinators[sim_principal(outcome)];
     return !r->details && cau_last_screen_is_available() && !(o->status.notes & CAU_NOTE_WHAT_IF) &&
-           ((*records != '\0' && o->ended) || sim_ending_of(o).died);
+           ((*records != '\0' && o->ended) || sim_ending_of(o).died || sim_is_endless(outcome));
 }
 
 static void print_result(const struct request *r, const struct sim_measurement *run,
@@ -557,7 +557,7 @@ static int simulate(const struct request *r)
     }
     const struct sim_outcome *outcome = &run.outcome;
     const struct sim_outcome_coordinator *o = &outcome->coordinators[sim_principal(outcome)];
-    int code = sim_paused(outcome) ? CAU_EXIT_FAILED : o->exit;
+    int code = sim_paused(outcome) || sim_is_endless(outcome) ? CAU_EXIT_FAILED : o->exit;
     if (r->question.out != NULL) {
         signal(SIGPIPE, SIG_IGN); /* a reader that goes away must not cost the run */
     }
@@ -633,7 +633,7 @@ static const struct cau_command command = {
     .about = "Simulates one run on the cluster that SCENARIO describes, and prints a summary. "
              "SCENARIO is a file, the name of an installed example, or - for standard input. No "
              "real cluster is contacted. If the last coordinator dies, the run is not over, and "
-             "the exit code is 5.",
+             "the exit code is 5. If the run would wait forever, it is 1.",
     CAU_FLAGS(flag_list),
     .common = "--fault --out --force --format --details --speed --seed --run --profile --assume",
     .notes = QUESTION_OPTIONS_HELP,

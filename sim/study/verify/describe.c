@@ -321,6 +321,8 @@ static char *effect_cell(const struct scenario *scenario, const struct verify_re
     }
     if (cost == &result->with_run && result->status == CAU_STATUS_FAILED) {
         cau_text_say(&text, "; the run fails");
+    } else if (cost == &result->with_run && result->endless) {
+        cau_text_say(&text, "; the run never ends");
     }
     return cau_text_take(&text);
 }

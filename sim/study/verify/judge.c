@@ -223,6 +223,7 @@ void verify_judge(const struct verify_judge *judge, const struct verify_placemen
                                   .service = verify_longest_down(scenario, measures),
                                   .out_node = measures->out_node,
                                   .status = measures->status,
+                                  .endless = measures->endless,
                                   .why = measures->why,
                                   .guessed = measures->guessed,
                                   .orphaned = measures->orphaned};
@@ -264,7 +265,8 @@ int64_t verify_measured(const struct scenario *scenario, const struct sim_requir
         /* A person who stops the run has given up its deadline. */
         bool is_canceled =
             measures->status == CAU_STATUS_CANCELED && measures->why != CAU_WHY_STOP_REQUESTED;
-        return measures->orphaned || is_canceled ? SIM_NEVER : measures->length;
+        return measures->orphaned || measures->endless || is_canceled ? SIM_NEVER
+                                                                      : measures->length;
     }
     if (requirement->quantity == SIM_STALE_PROMOTION) {
         return measures->stale;

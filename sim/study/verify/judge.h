@@ -42,9 +42,9 @@ struct verify_result {
     uint32_t out_node; /* if any is out */
     uint8_t harm;      /* enum verify_harm */
     uint8_t status, why;
-    bool by_weak_fencing;   /* its downtime is that of `needs_person`, wherever the services were */
-    bool guessed, orphaned; /* as in struct verify_measures */
-    char rule[6];           /* of a defect: the invariant, "S2"; "" for a crash */
+    bool by_weak_fencing; /* its downtime is that of `needs_person`, wherever the services were */
+    bool guessed, orphaned, endless; /* as in struct verify_measures */
+    char rule[6];                    /* of a defect: the invariant, "S2"; "" for a crash */
 };
 
 static inline bool verify_happens_anyway(const struct verify_result *result)

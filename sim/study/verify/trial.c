@@ -178,6 +178,7 @@ static void read_run(const struct sim_measurement *run, struct verify_measures *
     }
     ret->length = start < ret->end ? ret->end - start : 0;
     ret->orphaned = last->died && !is_killed_by_fault(run->scenario, principal);
+    ret->endless = sim_is_endless(&run->outcome);
     ret->status = last->ended ? last->status.status : CAU_STATUS_NONE;
     ret->why = last->ended ? last->status.why : CAU_WHY_NONE;
 }

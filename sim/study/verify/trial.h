@@ -26,6 +26,7 @@ struct verify_measures {
     bool unfenced;          /* fencing has failed */
     bool aborted;           /* as in MEASURE_ABORTED */
     bool orphaned;          /* the last coordinator died with its node */
+    bool endless;           /* it waits without a time limit */
     bool took_node_out;     /* the run drained or restarted one */
     bool guessed;         /* the scenario does not know where roles go in a state that it reached */
     uint32_t guessed_out; /* the most nodes that were out in such a state */

@@ -68,7 +68,7 @@ static void add_end(const char *status, enum cau_reason why, enum cau_reason cau
 
 static char *fold(const struct cau_status_run *status, const char *services)
 {
-    const struct cau_findings findings = {.status = status, .has_closing_look = true};
+    const struct cau_findings findings = {.status = status};
     char *report, *why;
     CU_ASSERT_EQUAL_FATAL(cau_report_fold_findings(records.data, records.size, services, NULL,
                                                    status != NULL ? &findings : NULL, &report,
