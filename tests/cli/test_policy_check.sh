@@ -107,6 +107,24 @@ echo "accepting lost writes fails"
 check 1 --on pair.json --may-lose-writes db
 effect AcceptedLoss LessSafe
 
+echo "so does a lower minimum of instances, or none, or one that turns off the spare copy"
+"$CAUCUS" scenario new --nodes 3 --database postgresql >three.json
+echo '{"min_instances": ["db=2"]}' >two-copies.json
+check 1 --on three.json --against two-copies.json --min-instances db=1
+effect MinInstances LessSafe
+check 1 empty.json --on three.json --against two-copies.json
+effect MinInstances LessSafe
+check 0 --on three.json --min-instances db=1
+echo '{"max_parallel_nodes": 2}' >parallel.json
+check 1 parallel.json --on three.json --against parallel.json --min-instances db=1
+effect MinInstances LessSafe
+
+echo "so does a wait without end, unless stop_after limits it"
+check 1 --on five.json --reboot-timeout-minutes never
+effect EndlessWait LessSafe
+check 0 --on five.json --quorum-wait-minutes never --stop-after 2h
+effect EndlessWait Same
+
 echo "limits"
 cp old.json night.json
 printf '# Our window\r\n\r\n  P(longer:10m)<5%%  # of the runs\r\nP(longer:4h)<50%%\n' >night.limits

@@ -264,6 +264,66 @@ static void compare_guard(const struct comparison *comparison)
     add_finding(comparison->change, (struct tune_finding){"ServiceGuard", effect, NAN, NAN, text});
 }
 
+/* Returns how many instances of the service a drain must leave. While other nodes are out, a
+ * service without min_instances keeps a spare copy or its majority [SPEC 9.13]. */
+static uint32_t instances_kept(const struct scenario *scenario, uint32_t service, bool others_out)
+{
+    const struct scenario_service *one = &scenario->services[service];
+    bool given;
+    uint32_t minimum = scenario_service_minimum(scenario, service, &scenario->options, &given);
+    uint32_t usual = one->promoted_count == 1 ? 2 : one->role_count / 2 + 1;
+    return others_out && !given ? MAX(minimum, MIN(usual, one->role_count - 1)) : minimum;
+}
+
+/* Lists the services of which a drain may leave fewer instances under `side` than under `other`. */
+static void list_lower_minimums(struct cau_text *text, const struct side *side,
+                                const struct side *other)
+{
+    const struct scenario *scenario = &side->scenario;
+    bool is_parallel = scenario->options.policy.max_parallel_nodes != 1;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        bool others_out = is_parallel && instances_kept(scenario, i, false) >=
+                                             instances_kept(&other->scenario, i, false);
+        uint32_t own = instances_kept(scenario, i, others_out);
+        uint32_t others = instances_kept(&other->scenario, i, others_out);
+        if (own < others) {
+            cau_text_item(text, ", ", "%" PRIu32 " of %s instead of %" PRIu32, own,
+                          scenario->services[i].name, others);
+        }
+    }
+}
+
+/* A lower minimum does harm only after an instance is lost, which few random runs show. */
+static void compare_minimums(const struct comparison *comparison)
+{
+    CAU_TEXT(lower);
+    CAU_TEXT(higher);
+    list_lower_minimums(&lower, comparison->after, comparison->before);
+    list_lower_minimums(&higher, comparison->before, comparison->after);
+    enum tune_effect effect =
+        effect_of(comparison, lower.size > 0, higher.size > 0, TUNE_LESS_SAFE);
+    char *text = xasprintf("min_instances %s a drain leave fewer instances: %s",
+                           lower.size > 0 ? "lets" : "no longer lets",
+                           lower.size > 0 ? lower.data : higher.data);
+    add_finding(comparison->change, (struct tune_finding){"MinInstances", effect, NAN, NAN, text});
+}
+
+/* A run that waits forever keeps the lock and its drained nodes, and reports no failure. */
+static void compare_endless_waits(const struct comparison *comparison)
+{
+    const struct cau_policy *before = &comparison->before->scenario.options.policy;
+    const struct cau_policy *after = &comparison->after->scenario.options.policy;
+    CAU_OWNED char *added = sim_endless_limits(after, before);
+    CAU_OWNED char *removed = sim_endless_limits(before, after);
+    enum tune_effect effect = effect_of(comparison, added != NULL, removed != NULL, TUNE_LESS_SAFE);
+    char *text =
+        added != NULL
+            ? xasprintf("a run can wait forever: \"never\" is set for %s, and for stop_after",
+                        added)
+            : xasprintf("a run can no longer wait forever for %s", removed != NULL ? removed : "");
+    add_finding(comparison->change, (struct tune_finding){"EndlessWait", effect, NAN, NAN, text});
+}
+
 /* Lists the services whose writes may be lost under the options of `side`, but not of `other`. */
 static void list_accepted_losses(struct cau_text *text, const struct side *side,
                                  const struct side *other)
@@ -508,7 +568,9 @@ static void list_findings(struct tune_change *ret, const struct pair *pair)
     const struct side *old = &pair->sides[OLD], *new = &pair->sides[NEW];
     const struct comparison comparison = {ret, old, new, pair, gives_up(new, old)};
     compare_checks(&comparison);
+    compare_endless_waits(&comparison);
     compare_guard(&comparison);
+    compare_minimums(&comparison);
     compare_accepted_losses(&comparison);
     compare_faults(&comparison);
     compare_bad_updates(&comparison);

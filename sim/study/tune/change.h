@@ -28,7 +28,7 @@ struct tune_finding {
 
 /* Starts as all zero. */
 struct tune_change {
-    struct tune_finding findings[TUNE_RISKS + 2 * BAD_KINDS + 4 + MEASURES]; /* the gravest first */
+    struct tune_finding findings[TUNE_RISKS + 2 * BAD_KINDS + 6 + MEASURES]; /* the gravest first */
     uint32_t count;
     char *examples[MEASURES]; /* commands for runs in which the new policy is less safe, or NULL */
     uint64_t placements;      /* single faults that were tried with the new policy */
