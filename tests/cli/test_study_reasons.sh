@@ -32,6 +32,18 @@ if "$CAUCUS" simulate five.json --engine simgrid >out 2>err; then
     expect_match out '^To fit  *with --max-parallel-nodes 2'
 fi
 
+echo "the margin at a window's end is named if it makes runs late"
+scenario ten.json '"nodes": 10, "node_defaults": {"boot": "5m"},
+    "updates": [{"id": "kernel", "install": {"lognormal": {"median": "16m", "sigma": 0.35}}, "restart": true}]'
+ends 0 forecast ten.json --runs 200 --window 'Sun 01:00-05:00 UTC' --format json
+expect_json out '.WithoutMargin.Option == "window_probability" and .WithoutMargin.InTime > .Windows.FitsWindow + 0.1'
+expect_json out '.Text | test("To fit +window_probability") and test("percentile 4h[0-9]+m in 2 windows")'
+without=$(jq .WithoutMargin.InTime out)
+ends 0 forecast ten.json --runs 200 --window 'Sun 01:00-05:00 UTC' --window-probability 0 --format json
+expect_json out ".Windows.FitsWindow == $without and .WithoutMargin == null"
+ends 0 forecast ten.json --runs 200 --window 'Sun 01:00-05:00 UTC' --turn-time 1h --format json
+expect_json out '.WithoutMargin.Option == "turn_time"'
+
 echo "if nodes are only slow, their timeout is named and raised, and so is a time limit of the run"
 scenario boot.json "\"nodes\": [{\"name\": \"n%\", \"count\": 8, \"boot\": \"20m\"}], \"updates\": [$kernel]"
 # fits DEADLINE OPTION FLAGS ARGUMENT...: OPTION aborts the runs, and with FLAGS they meet the deadline.

@@ -12,6 +12,8 @@ struct forecast_fit {
     char *flags;             /* NULL: none were sought; empty: no option helps */
     double share;            /* of the runs that then finish in time */
     bool is_enough, is_late; /* is_late: too many that finish do so too late */
+    const char *margin;      /* the option whose margin makes runs late, or NULL */
+    double share_without_margin;
 };
 
 struct forecast_answer {

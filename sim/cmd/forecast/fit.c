@@ -15,6 +15,7 @@
 #define SOUND_PART    0.2  /* of the allowed misses, in runs without a bad update */
 #define PROBE_RUNS    16u
 #define SAMPLE_RUNS   200u
+#define MARGIN_RUNS   2000u
 #define STEPS_MAX     24u
 #define STEP_LEAST    1.1 /* the factor by which a step raises the parallelism at least */
 
@@ -34,6 +35,7 @@ struct attempt {
     const struct sim_requirement *deadline; /* NULL: the window */
     cau_msec available;                     /* the length of the one or the other */
     struct cau_policy policy;
+    bool without_margin; /* nodes are started until the window closes */
 };
 
 /* What the plain runs without a bad update show. */
@@ -110,6 +112,9 @@ static bool simulate(const struct forecast_answer *answer, const struct attempt 
                      uint32_t runs, struct tally *ret)
 {
     STRV settings = list_settings(attempt, &answer->scenario->options.policy);
+    if (attempt->without_margin) {
+        strv_split(&settings, "policy.window_probability=0 policy.turn_time=0s", " ");
+    }
     const struct scenario_over over = {.settings = (const char *const *)settings.list,
                                        .setting_count = settings.count};
     CAU_OWNED char *text = scenario_write(answer->scenario), *why = NULL;
@@ -231,6 +236,25 @@ static char *format_flags(const struct attempt *attempt, const struct cau_policy
     return cau_text_take(&flags);
 }
 
+/* Finds out whether the same runs would be in time more often if they kept no margin at the end of
+ * a window. */
+static void try_without_margin(struct forecast_answer *answer, struct attempt attempt)
+{
+    const struct cau_options *options = &answer->scenario->options;
+    const struct sim_estimate *estimate = &answer->forecast.estimate;
+    const struct sim_count *late =
+        attempt.deadline != NULL ? &estimate->required[attempt.deadline - answer->required->sampled]
+                                 : &estimate->overrun;
+    struct tally tally;
+    attempt.without_margin = true;
+    if (options->window_count > 0 && (options->turn_ms > 0 || options->window_probability > 0) &&
+        simulate(answer, &attempt, MIN(estimate->runs, MARGIN_RUNS), &tally) &&
+        tally.fitting >= 1 - late->probability + WINDOW_MISSES) {
+        answer->fit.margin = options->turn_ms > 0 ? "turn_time" : "window_probability";
+        answer->fit.share_without_margin = tally.fitting;
+    }
+}
+
 void forecast_find_fit(struct forecast_answer *answer)
 {
     const struct scenario *scenario = answer->scenario;
@@ -243,6 +267,7 @@ void forecast_find_fit(struct forecast_answer *answer)
         return;
     }
     attempt.available = find_available_time(scenario, attempt.deadline);
+    try_without_margin(answer, attempt);
     /* A few runs show a large miss, so only the last steps need a full sample. */
     struct tally tally;
     uint32_t runs = PROBE_RUNS;
@@ -260,16 +285,24 @@ void forecast_find_fit(struct forecast_answer *answer)
         }
         runs = SAMPLE_RUNS;
     }
-    answer->fit = (struct forecast_fit){.flags = format_flags(&attempt, policy),
-                                        .share = tally.fitting,
-                                        .is_enough = 1 - tally.fitting <= allowed,
-                                        .is_late = tally.late > allowed * tally.runs};
+    answer->fit.flags = format_flags(&attempt, policy);
+    answer->fit.share = tally.fitting;
+    answer->fit.is_enough = 1 - tally.fitting <= allowed;
+    answer->fit.is_late = tally.late > allowed * tally.runs;
 }
 
 void forecast_output_fit(struct output *out, const struct forecast_answer *answer)
 {
     const struct forecast_fit *fit = &answer->fit;
     char share[MEASURE_TEXT_MAX];
+    if (fit->margin != NULL) {
+        output_field(out, "To fit",
+                     "%s holds back a node that might end after the window. Without that margin "
+                     "(%s--window-probability 0), %s of the runs finish in time, but a node may "
+                     "be out of service when the window closes",
+                     fit->margin, streq(fit->margin, "turn_time") ? "--turn-time 0 " : "",
+                     measure_percent(fit->share_without_margin, share));
+    }
     if (fit->flags == NULL || (*fit->flags == '\0' && !fit->is_late)) {
         return;
     }

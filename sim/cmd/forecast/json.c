@@ -259,6 +259,12 @@ void forecast_json(struct json_writer *json, const struct forecast_answer *answe
     put_courses(json, forecast);
     required_put_json(json, answer->required, &answer->assessment, estimate);
     stops_put_json(json, &answer->forecast.estimate.stops);
+    if (answer->fit.margin != NULL) {
+        json_begin_object(json, "WithoutMargin");
+        json_put_string(json, "Option", answer->fit.margin);
+        json_put_raw(json, "InTime", "%.10g", answer->fit.share_without_margin);
+        json_end(json);
+    }
     if (answer->fit.flags != NULL && *answer->fit.flags != '\0') {
         json_begin_object(json, "ToFit");
         json_put_string(json, "Flags", answer->fit.flags);

@@ -219,6 +219,27 @@ static void say_windows(const struct answer *answer, sim_nsec most)
     end_field(answer, "Windows");
 }
 
+/* Appends the length of a run. If it spans several windows, that is its time inside them. */
+static void append_length(const struct answer *answer, sim_nsec length)
+{
+    const struct cau_options *options = &answer->scenario->options;
+    cau_msec at = answer->scenario->start_ms, end = CAU_NEVER, inside = 0;
+    struct cau_window window;
+    uint32_t count = 0;
+    char span[CAU_UNIT_MAX];
+    while (cau_calendar_windows(options->windows, options->window_count, at, &window, 1) == 1 &&
+           window.opens < end && at < end) {
+        at = cau_msec_max(at, window.opens);
+        end = count++ == 0 ? at + length / 1000000 : end;
+        inside += cau_msec_min(window.closes, end) - at;
+        at = window.closes;
+    }
+    cau_text_say(answer->text, forecast_span(count > 1 ? inside * 1000000 : length, span));
+    if (count > 1) {
+        cau_text_printf(answer->text, " in %" PRIu32 " windows", count);
+    }
+}
+
 static void say_length(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
@@ -237,15 +258,14 @@ static void say_length(const struct answer *answer)
     if (forecast->begun > 0) {
         say_windows(answer, most);
     }
-    cau_text_printf(text, "about %s", forecast_span(median, one));
+    cau_text_say(text, "about ");
+    append_length(answer, median);
     if (most == SIM_NEVER) {
         cau_text_printf(text, ", but %s of the runs are aborted",
                         format_count(&estimate->aborted, other));
-    } else if (strcmp(one, forecast_span(most, other)) != 0) {
-        cau_text_printf(text, ", 90th percentile %s", other);
-    }
-    if (forecast->begun > 0 && forecast->overruns >= estimate->runs / 2) {
-        cau_text_say(text, ", including the time between windows");
+    } else if (!streq(forecast_span(median, one), forecast_span(most, other))) {
+        cau_text_say(text, ", 90th percentile ");
+        append_length(answer, most);
     }
     if (answer->scenario->start_ms != SCENARIO_DEFAULT_START_MS && forecast->begun == 0) {
         cau_text_printf(text, "; started at %s, it ends at %s",
@@ -487,6 +507,10 @@ static void say_risks(const struct answer *answer, const struct sim_estimate_opt
         output_command(answer->out, "", example);
     } else if (count > 0 && !streq(options->subject.name, "-")) {
         cau_text_say(text, "\nwith --out DIR, each of these comes with a run that shows it");
+    }
+    CAU_OWNED char *limits = sim_endless_limits(&answer->scenario->options.policy, NULL);
+    if (limits != NULL && estimate->events[CAMPAIGN_NOT_ENDED].probability > 0) {
+        cau_text_printf(text, "\na run can wait forever: \"never\" is set for %s", limits);
     }
     if (count == 0) {
         cau_text_printf(text, "no failure in these runs, so less than %s with 95 %% confidence",
