@@ -14,7 +14,7 @@ expect_notes() { # SCENARIO DECIDER IDS
 }
 expect_notes pair.json ansible:serial=1 '["LaggingPromoted"]'
 expect_notes five.json ansible '["QuorumLost"]'
-expect_notes three.json ansible:serial=2 '["LaggingPromoted", "QuorumLost"]'
+expect_notes three.json ansible:serial=2 '["QuorumLost", "LaggingPromoted"]'
 expect_notes contoso-fc1 by-hand '[]'
 
 echo "a campaign rejects the faster loop, which promotes a replica that has not caught up"

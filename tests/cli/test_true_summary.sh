@@ -37,7 +37,7 @@ agrees() {
         def last_of($events): map(select(.Event | IN($events[]))) | group_by(.Node) | map(last);
         ($world | last_of(["crash", "fenced", "power_off", "up"]) | map(select(.Event != "up").Node)) as $off |
         ($world | last_of(["quorum_lost", "quorum_back"]) | any(.Event == "quorum_lost")) as $lost |
-        (map(select(.Id == "Down").Nodes[]) | sort) == $off and any(.Id == "NoQuorum") == $lost and
+        (map(select(.Id | IN("Down", "DownUnnoticed")).Nodes[]) | sort) == $off and any(.Id == "NoQuorum") == $lost and
         (map(.Id | select(test("Blame|OtherCause"))) | join(" ") | test("^(" + $blame + ")$")) and
         all(.Id | test("^State") | not)'
 }

@@ -62,7 +62,7 @@ expect_wording "$tmp/out" '^Order .* 2 .* 1h\b'
 
 ends 0 forecast scenarios/windows.json --runs 10 --window 'Sat 22:00-23:30 UTC'
 expect_match "$tmp/out" '^Windows .* 0 % '
-expect_wording "$tmp/out" '^Duration .*[0-9]d.* windows'
+expect_wording "$tmp/out" '^Duration .* in [0-9] windows'
 
 ends 0 forecast scenarios/windows.json --runs 50 --window 'Sat 22:00-23:30 UTC' --assume bad-night
 expect_wording "$tmp/out" 'between the windows'
