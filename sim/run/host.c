@@ -13,8 +13,10 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define TICKS_AT_ONCE 100000u             /* more at one moment: the decider does not get on */
-#define STALL (INT64_C(600) * 1000000000) /* it spans several views and renewals of the lock */
+#define TICKS_AT_ONCE 100000u /* more at one moment: the decider does not get on */
+
+/* A stall must span several views and renewals of the lock before it is skipped. */
+#define STALL (INT64_C(600) * 1000000000)
 
 /* --- The end of a coordinator --- */
 

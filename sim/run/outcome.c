@@ -68,21 +68,31 @@ bool sim_paused(const struct sim_outcome *outcome)
     return false;
 }
 
+/* Returns a bit for each name below. stop_after ends every wait except that for a restart. */
+static unsigned find_endless_waits(const struct cau_policy *policy)
+{
+    unsigned waits = (policy->reboot_timeout_ms == CAU_NEVER ? 1u : 0u) |
+                     (policy->quorum_wait_ms == CAU_NEVER ? 2u : 0u) |
+                     (policy->storage_repair_timeout_ms == CAU_NEVER ? 4u : 0u) |
+                     (policy->suspend_timeout_ms == CAU_NEVER ? 8u : 0u);
+    return policy->stop_after_ms == CAU_NEVER ? waits : waits & 1u;
+}
+
 char *sim_endless_limits(const struct cau_policy *policy, const struct cau_policy *except)
 {
-    struct cau_text names = {0};
+    static const char *const names[] = {"reboot_timeout_minutes", "quorum_wait_minutes",
+                                        "wait_for_storage_repair_timeout_minutes",
+                                        "suspend_cluster_node_timeout_minutes"};
+    unsigned waits =
+        find_endless_waits(policy) & ~(except != NULL ? find_endless_waits(except) : 0);
+    struct cau_text text = {0};
 
-#define ADD(member, name)                                                                          \
-    if (policy->member == CAU_NEVER && policy->stop_after_ms == CAU_NEVER &&                       \
-        !(except != NULL && except->member == CAU_NEVER && except->stop_after_ms == CAU_NEVER)) {  \
-        cau_text_item(&names, " and ", name);                                                      \
+    for (unsigned i = 0; waits >> i != 0; i++) {
+        if (waits >> i & 1) {
+            cau_text_item(&text, " and ", "%s", names[i]);
+        }
     }
-    ADD(reboot_timeout_ms, "reboot_timeout_minutes")
-    ADD(quorum_wait_ms, "quorum_wait_minutes")
-    ADD(storage_repair_timeout_ms, "wait_for_storage_repair_timeout_minutes")
-    ADD(suspend_timeout_ms, "suspend_cluster_node_timeout_minutes")
-#undef ADD
-    return names.size > 0 ? cau_text_take(&names) : NULL;
+    return waits != 0 ? cau_text_take(&text) : NULL;
 }
 
 void sim_outcome_done(struct sim_outcome *outcome)

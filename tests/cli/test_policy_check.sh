@@ -120,7 +120,7 @@ check 1 parallel.json --on three.json --against parallel.json --min-instances db
 effect MinInstances LessSafe
 
 echo "so does a wait without end, unless stop_after limits it"
-check 1 --on five.json --reboot-timeout-minutes never
+check 1 --on five.json --reboot-timeout-minutes never --stop-after 2h # a stop waits for a restart
 effect EndlessWait LessSafe
 check 0 --on five.json --quorum-wait-minutes never --stop-after 2h
 effect EndlessWait Same

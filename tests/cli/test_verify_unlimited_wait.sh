@@ -28,8 +28,7 @@ expect_match out '^Cause .*never ends.* node3 .*give_up'
 
 echo "a late repair or stop_after still ends the wait"
 ends 0 simulate five.json $never --fault crash:node=node5,at=1m,lasts=2d --engine heap
-ends 1 simulate five.json $never --stop-after 2d --fault no_return:node=node3 --engine heap
-expect_match out '^Duration  *2d'
+ends 3 simulate two-of-three.json --quorum-wait-minutes never --stop-after 2d --engine heap
 
 echo "the studies name the wait, and find no defect in it"
 ends 0 forecast five.json $never --assume typical --runs 200

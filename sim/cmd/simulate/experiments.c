@@ -120,7 +120,8 @@ static void suggest_for_caucus(cJSON *list, const struct sim_outcome *outcome,
         suggest(list, "--max-failed-nodes 0", "whether the run stops earlier");
     }
     /* A replica cannot catch up without a primary, however long the run waits. */
-    bool is_stuck = report->standing.services_without_successor.count > 0;
+    bool is_stuck =
+        report->standing.services_without_successor.count > 0 || sim_is_endless(outcome);
     for (size_t i = 0; !is_stuck && i < ARRAY_SIZE(answers); i++) {
         if (run->why == answers[i].why ||
             streq(report->first_cause.id, cau_word_reason(answers[i].why))) {

@@ -316,11 +316,9 @@ static void compare_endless_waits(const struct comparison *comparison)
     CAU_OWNED char *added = sim_endless_limits(after, before);
     CAU_OWNED char *removed = sim_endless_limits(before, after);
     enum tune_effect effect = effect_of(comparison, added != NULL, removed != NULL, TUNE_LESS_SAFE);
-    char *text =
-        added != NULL
-            ? xasprintf("a run can wait forever: \"never\" is set for %s, and for stop_after",
-                        added)
-            : xasprintf("a run can no longer wait forever for %s", removed != NULL ? removed : "");
+    char *text = added != NULL ? xasprintf("a run can wait forever: \"never\" is set for %s", added)
+                               : xasprintf("a run can no longer wait forever for %s",
+                                           removed != NULL ? removed : "");
     add_finding(comparison->change, (struct tune_finding){"EndlessWait", effect, NAN, NAN, text});
 }
 
