@@ -15,8 +15,9 @@
  *         "Symptoms": ["RebootTimeout"],                          the reasons that they can cause
  *         "BrokenNodes": ["n2"],                                  they have brought these down
  *         "BrokenServices": ["web"],                              and can keep these from running
- *         "Down": ["n1", "n2"],                                   at the end, whatever the run
- * knows "Endless": "the run never ends: ...", "OtherTool": true, Caucus did not decide
+ *         "Down": ["n1", "n2"],                                   at the end, noticed or not
+ *         "Endless": "the run never ends: ...",
+ *         "OtherTool": true,                                      Caucus did not decide
  *         "HardwareDefect": true,                                 one has kept a node from booting
  *         "OtherRuns": ["night1: Succeeded"],
  *         "HiddenFailures": 1,                                    of those, if any did not succeed
