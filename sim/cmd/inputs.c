@@ -97,9 +97,9 @@ static int save_designs(const struct question *question, struct cau_text *flags)
                         name);
         code = inputs_save_file(question, name, question->designs.list[i]);
     }
+    CAU_OWNED char *baseline = xasprintf(INPUTS_DESIGN_FILE, question->baseline + 1);
     return code != 0 ? code
-                     : inputs_save_command(question->out, question->command, INPUTS_FIRST_DESIGN,
-                                           flags->data);
+                     : inputs_save_command(question->out, question->command, baseline, flags->data);
 }
 
 int inputs_save(const struct question *question)

@@ -5,8 +5,7 @@
 
 #include "sim/cmd/question.h"
 
-#define INPUTS_DESIGN_FILE  "row-%u.json" /* from 1 */
-#define INPUTS_FIRST_DESIGN "row-1.json"
+#define INPUTS_DESIGN_FILE "row-%u.json" /* from 1 */
 
 /* Writes both files to the directory of --out. The scenario includes the profile, options, rates,
  * durations and faults of the command line, and cmd.sh has its other flags. */

@@ -345,13 +345,13 @@ bool question_has_file(const struct question *question)
 }
 
 int question_read_file(const struct question *question, const char *path,
-                       const struct sim_over *over, struct scenario **ret)
+                       const struct sim_over *over, const char *context, struct scenario **ret)
 {
     const struct scenario_over settings = sim_over_of(over, NULL);
     struct added_faults faults = {.texts = question->faults.texts};
-    char *why = NULL;
+    CAU_OWNED char *why = NULL;
     if ((*ret = scenario_read_file(path, &settings, &why)) == NULL) {
-        return cau_say_why(question->command, why, CAU_EXIT_INPUT);
+        return cau_fail(question->command, CAU_EXIT_INPUT, "%s: %s", context, why);
     }
     int code = add_faults(ret, &faults);
     free(faults.indexes);
@@ -362,7 +362,7 @@ int question_read_file(const struct question *question, const char *path,
     CAU_OWNED char *too_large = sim_too_large(*ret);
     return too_large == NULL
                ? 0
-               : cau_fail(question->command, CAU_EXIT_INPUT, "%s: %s", path, too_large);
+               : cau_fail(question->command, CAU_EXIT_INPUT, "%s: %s", context, too_large);
 }
 
 enum engine_id question_engine(const struct question *question, const struct scenario *scenario,

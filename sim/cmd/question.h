@@ -28,6 +28,7 @@ struct question {
     bool saves_options;        /* for a real run, so they have effects beyond the simulation */
     struct scenario *scenario; /* set by question_load */
     struct strv designs;       /* the scenarios that --vary compares, as --out saves them */
+    uint32_t baseline;         /* the index of the one that the others are compared with */
     uint64_t seed;
     uint32_t jobs;
     bool seed_given, json, details;
@@ -95,9 +96,10 @@ int question_load(struct question *question);
 /* Can the subject be read again? A cluster or a pipe cannot. */
 bool question_has_file(const struct question *question);
 
-/* Reads a further file with the question's faults and with `over`, and prints no notes. */
+/* Reads a further file with the question's faults and with `over`, and prints no notes. An error
+ * message begins with `context`. */
 int question_read_file(const struct question *question, const char *path,
-                       const struct sim_over *over, struct scenario **ret);
+                       const struct sim_over *over, const char *context, struct scenario **ret);
 
 /* For the advice in a verdict. Verdicts go into pages, so the command line is omitted if it may
  * hold a secret. */

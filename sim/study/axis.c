@@ -21,11 +21,15 @@ char *sim_axis_parse(struct sim_axis *ret, const char *argument)
         return xasprintf("must be OPTION=VALUES, like max_failed_nodes=0..3, is %s", argument);
     }
     CAU_OWNED char *first = xasprintf("%s%.*s", name, (int)strcspn(values, ",;."), values);
-    if (!streq(name, SIM_AXIS_FILES) && !scenario_is_key_setting(first)) {
+    if (streq(name, "seed")) {
+        return xstrdup("seed: all rows have the same one; repeat the command with --seed");
+    }
+    if (!streq(name, SIM_AXIS_FILES) && !streq(name, "start") && !scenario_is_key_setting(first)) {
         const char *bare = starts_with(name, "policy.") ? name + strlen("policy.") : name;
         ret->option = cau_option_find_any(bare + strspn(bare, "-"));
         if (ret->option == NULL) {
-            CAU_OWNED char *unknown = cau_option_unknown("unknown option or key", bare);
+            CAU_OWNED char *unknown =
+                cau_option_unknown("neither an option nor the whole path of a key", bare);
             return xasprintf("%s: %s", name, unknown);
         }
     }
@@ -127,13 +131,15 @@ static void add_item(struct sim_axis *axis, const char *text, size_t size)
     CAU_OWNED char *first = xstrndup(item, length);
     const char *last = dots != NULL ? dots + 2 : item + length + (length < size);
     double from, to;
+    /* The value of a key is a duration if it has a unit, and is then parsed like that of soak. */
+    bool is_duration = axis->option != NULL ? axis->option->type == CAU_OPTION_DURATION
+                                            : strspn(item, "0123456789.-") < size;
+    const struct cau_option *like = is_duration ? cau_option_find("soak") : NULL;
     axis->is_range = false;
-    if (!sim_axis_parse_number(axis->option, first, &from) ||
-        !sim_axis_parse_number(axis->option, last, &to)) {
+    if (!sim_axis_parse_number(like, first, &from) || !sim_axis_parse_number(like, last, &to)) {
         strv_add_once(&axis->values, item);
         return;
     }
-    bool is_duration = has_type(axis->option, CAU_OPTION_DURATION);
     axis->is_range = axis->values.count == 0 && from != to &&
                      (is_duration || has_type(axis->option, CAU_OPTION_COUNT));
     axis->from = fmin(from, to);

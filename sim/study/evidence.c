@@ -10,6 +10,8 @@
 
 #define LEAST_CHANCE 1e-7 /* of a fault in a run; a tenth of the lowest limit of a requirement */
 
+#define MOST_EXPECTED 20.0 /* strikes, of which chance does not spare all runs */
+
 #define RECAPTURE ". Capture again, and then repeat your command with the new file"
 
 bool sim_can_lose_votes(const struct scenario *scenario)
@@ -59,28 +61,36 @@ void sim_strikes_add(struct sim_strikes *strikes, const struct result *result)
     strikes->runs++;
     strikes->runs_with_fault += result->of[RESULT_FAULTS] > 0;
     strikes->restarted |= result->of[RESULT_RESTARTS] > 0;
+    strikes->total += MAX(result->of[RESULT_LENGTH], 0);
     strikes->longest = MAX(strikes->longest, result->of[RESULT_LENGTH]);
     for (uint32_t i = 0; i < RESULT_FAULT_BITS && result->missed_faults >> i != 0; i++) {
         strikes->missed[i] += result->missed_faults >> i & 1;
     }
 }
 
-/* Returns whether only chance has decided how often the fault struck. --assume adds no_return even
- * to a scenario without restarts. */
+/* Returns whether the fault's rate explains that it struck in so many `runs`. --assume adds
+ * no_return even to a scenario without restarts. */
 static bool is_left_to_chance(const struct scenario_fault *fault, const struct scenario *scenario,
-                              const struct sim_strikes *strikes)
+                              const struct sim_strikes *strikes, uint32_t runs)
 {
     const struct scenario_when *when = &fault->when;
+    double share = MOST_EXPECTED / strikes->runs; /* a higher chance in each run would have shown */
     if (fault->recorded) {
         return scenario->trace.offset == SIM_NEVER || scenario->trace.all.count == 0;
     }
     if (when->per != PER_NOTHING) {
-        return when->per != PER_RESTART || strikes->restarted || when->probability <= 0 ||
+        return runs > 0 || when->probability <= 0 ||
+               (when->probability < share && (when->per != PER_RESTART || strikes->restarted)) ||
                (fault->kind == FAULT_NO_RETURN && scenario->assumed != NULL && *scenario->assumed);
     }
-    return when->repeats && !scenario_has_fixed_interval(fault) &&
-           (when->every.law == LAW_EXPONENTIAL ||
-            sim_chance_quantile(&when->every, LEAST_CHANCE) / 1000000 <= strikes->longest);
+    if (!when->repeats || scenario_has_fixed_interval(fault)) {
+        return false;
+    }
+    bool can_be_due = when->every.law == LAW_EXPONENTIAL ||
+                      sim_chance_quantile(&when->every, LEAST_CHANCE) / 1000000 <= strikes->longest;
+    return runs > 0 ||
+           (can_be_due && (share >= 1 || sim_chance_quantile(&when->every, share) / 1000000 >
+                                             strikes->total / strikes->runs));
 }
 
 void sim_strikes_finish(struct sim_strikes *strikes, const struct scenario *scenario)
@@ -88,8 +98,9 @@ void sim_strikes_finish(struct sim_strikes *strikes, const struct scenario *scen
     strikes->runs_with_rarest = strikes->runs;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
-        uint32_t runs = fault->when.per ? 0 : strikes->runs - strikes->missed[result_fault_bit(i)];
-        if (runs < strikes->runs_with_rarest && !is_left_to_chance(fault, scenario, strikes)) {
+        uint32_t runs = strikes->runs - strikes->missed[result_fault_bit(i)];
+        if (runs < strikes->runs_with_rarest &&
+            !is_left_to_chance(fault, scenario, strikes, runs)) {
             strikes->rarest = fault;
             strikes->runs_with_rarest = runs;
         }
@@ -106,7 +117,7 @@ char *sim_describe_rarest_fault(const struct sim_strikes *strikes)
     cau_text_printf(&text, "the fault %s %s%s strikes in ", scenario_fault_words.list[fault->kind],
                     fault->recorded         ? "of the failure trace"
                     : by_interval           ? "with `every`"
-                    : when->per             ? "per restart"
+                    : when->per             ? "with a probability"
                     : when->at == SIM_NEVER ? "with `when`"
                                             : "at ",
                     when->at != SIM_NEVER ? cau_duration_write(when->at, at) : "");
@@ -114,9 +125,10 @@ char *sim_describe_rarest_fault(const struct sim_strikes *strikes)
         return xasprintf("%sonly %" PRIu32, text.data, strikes->runs_with_rarest);
     }
     return xasprintf("%sno run; %s", text.data,
-                     by_interval ? "its first interval starts with the run, and " SCENARIO_RATE_HINT
-                                 : "its moment may not be part of the run, or its target may not "
-                                   "be running then");
+                     by_interval && when->every.law != LAW_EXPONENTIAL
+                         ? "its first interval starts with the run, and " SCENARIO_RATE_HINT
+                         : "its moment may not be part of the run, or its target may not "
+                           "be running then");
 }
 
 enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_evidence evidence)

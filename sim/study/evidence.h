@@ -46,15 +46,15 @@ bool sim_has_later_update(const struct scenario *scenario);
 /* How often the scenario's faults struck in the runs of a study. Starts as all zero. */
 struct sim_strikes {
     uint32_t runs, runs_with_fault, missed[RESULT_FAULT_BITS];
-    int64_t longest; /* run, ms */
+    int64_t longest, total; /* of the runs, ms */
     bool restarted;
     const struct scenario_fault *rarest; /* borrowed, or NULL; see sim_strikes_finish */
     uint32_t runs_with_rarest;
 };
 void sim_strikes_add(struct sim_strikes *strikes, const struct result *result);
 
-/* Finds the fault that struck in the fewest runs. It skips random faults that could have struck:
- * that they are rare is what the study measures. */
+/* Finds the fault that struck in the fewest runs. It skips random faults whose rate explains
+ * that: that they are rare is what the study measures. */
 void sim_strikes_finish(struct sim_strikes *strikes, const struct scenario *scenario);
 
 /* Returns a fault that struck in no run, or NULL. */

@@ -40,6 +40,9 @@ expect_json_wording '.Text | capture("(?<all>Gains.*)Worst case"; "m").all | gsu
 figures=$(jq -c '[.Rows[] | .DurationSeconds, .WorstCase]' out)
 CAUCUS=$CAUCUS sh saved/cmd.sh --format json >out
 is '[.Rows[] | .DurationSeconds, .WorstCase]' "$figures"
+ends 1 forecast three.json --vary scenario=two.json,three.json --require 'P(longer:15m)<50%' --runs 10 --format json --out second
+sh second/cmd.sh --format json >out || :
+is '.Current.Options.scenario' '"second/row-2.json"'
 ends 0 forecast --vary scenario=three.json two.json --runs 10 --format json
 is '[.Rows[].Options.scenario, .Current.Options.scenario]' '["two.json","three.json","two.json"]'
 
@@ -66,6 +69,14 @@ is '[.Rows[].NodesUnpatched > 1]' '[false,false,true,true]'
 gives_no_advice
 ends 0 forecast first.json --vary nodes=3..4 --runs 10 --format json
 is '.Rows[0].DurationSeconds < .Rows[1].DurationSeconds' true
+
+ends 0 forecast first.json --vary 'node_defaults.boot=1m..4m' --runs 10 --format json
+is '[.Rows[].Options[]]' '["1m","2m","3m","4m"]'
+
+echo "the given cluster is always the baseline, and a design that does nothing gains nothing"
+ends 1 forecast first.json --vary nodes=5,2 --require quorum --runs 10 --format json
+is '[.Current.Options.nodes, .Current.Verdict, .Rows[].Verdict == "PASS", .Rows[1].Finishes]' '["unchanged","FAIL",true,false,0]'
+is '.Text | test("nodes=2: [^\n]*downtime 0s")' false
 
 echo "wrong input"
 expect_refusal 65 synchronous_mode forecast patroni.json --vary cluster.patroni.synchronous_mode=off,maybe

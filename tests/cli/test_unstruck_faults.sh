@@ -29,6 +29,15 @@ done
 scenario "{$crash, \"probability\": \"50%\", \"per\": \"restart\"}" false
 validates 1
 
+# These would be due in most runs, but have no target.
+scenario '{"kind": "no_return", "probability": "100%", "nodes": ["node3"]}'
+jq '.updates[0].nodes = ["node1", "node2"]' s.json >t.json && mv t.json s.json
+validates 1
+expect_match out 'INCONCLUSIVE.* no_return .*strikes in no run'
+scenario '{"kind": "failed_promotion", "every": {"exponential": {"mean": "1m"}}}'
+validates 1
+expect_match out 'INCONCLUSIVE.* failed_promotion .*strikes in no run'
+
 # Another fault that does strike makes no difference, and neither do the examples.
 scenario "{\"kind\": \"slow_boot\", \"nodes\": [\"node1\"], \"at\": \"0s\", \"delay\": \"5s\"}, {$crash, \"every\": \"1d\"}"
 validates 1 --assume typical

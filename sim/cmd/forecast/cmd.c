@@ -138,11 +138,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
     forecast_output_scripted_faults(out, options->scenario);
     output_field(out, "Note", "%s", note.data);
     if (!table.advises) {
-        output_field(
-            out, "Note", "Caucus recommends no design, because it does not know their prices.%s",
-            sim_has_failures(options->scenario) ? ""
-                                                : " Nothing fails in the random runs; --assume "
-                                                  "typical adds example failure rates.");
+        vary_add_design_notes(out, &table);
     }
     if (options->scenario->node_count > FORECAST_WORST_NODES_MAX) {
         output_field(out, "Note", "worst cases are not compared above %u nodes",
@@ -207,7 +203,7 @@ static const struct cau_command command = {
     .print_more = required_print_forms,
     .notes = QUESTION_OPTIONS_HELP,
     .exit_codes =
-        "0 all requirements pass (with --vary: in the recommended row, or in the baseline design); "
+        "0 all requirements pass (with --vary: in the recommended row, or in the current design); "
         "1 a requirement fails or is inconclusive; 64 usage error; 65 invalid scenario, profile or "
         "directory; 69 cluster unreachable; 70 internal error.",
     .word = replace_subject,

@@ -154,10 +154,12 @@ static struct scenario *read_side(const struct question *question, struct scenar
     return scenario;
 }
 
-static int choose_assumptions(struct question *question)
+static int choose_assumptions(struct question *question, const struct strv *shared)
 {
     char *why = NULL;
-    struct scenario *scenario = scenario_read_file(question->subject, NULL, &why);
+    const struct scenario_over over = {.settings = (const char *const *)shared->list,
+                                       .setting_count = shared->count};
+    struct scenario *scenario = scenario_read_file(question->subject, &over, &why);
     if (scenario == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
@@ -172,7 +174,7 @@ static int read_scenario(const struct policy_check *check, struct checked_scenar
                          const struct cau_option_rows *named, const struct strv *shared)
 {
     struct question *question = &checked->question;
-    int code = choose_assumptions(question);
+    int code = choose_assumptions(question, shared);
     if (code != 0) {
         return code;
     }

@@ -20,9 +20,10 @@ static void prepare_rows(struct vary_table *table)
     table->rule =
         (struct choice){.rows = table->choice_rows, .count = count, .only_compares = true};
     table->names = vary_list_labels(table);
-    for (uint32_t i = count; i-- > 0;) {
+    for (uint32_t i = count; i-- > 0;) { /* without a current row, the first file is the subject */
         table->choice = table->given_choice = table->rows[i].row.preferred ? i : table->choice;
     }
+    table->question->baseline = table->choice;
     for (uint32_t i = 0; i < count; i++) {
         struct choice_row *row = table->choice_rows[i] = &table->rows[i].row;
         row->name = table->names.list[i];
@@ -47,19 +48,23 @@ static void append_faults(struct cau_text *text, const struct choice_row *row,
     cau_text_printf(text, "%" PRIu32 " of %" PRIu32, row->worst.by_harm[harm], row->worst.faults);
 }
 
-/* Only outages that end count, so a row gains nothing by leaving a service down instead. */
+/* Only outages that end have a length. */
 static bool has_shorter_outage(const struct choice_row *row, const struct choice_row *than)
 {
     const struct choice_worst *own = &row->worst, *other = &than->worst;
-    return own->known && !has_fewer_faults(than, row, CHOICE_ENDS_SERVICE) &&
+    return own->known &&
+           own->by_harm[CHOICE_ENDS_SERVICE] + other->by_harm[CHOICE_ENDS_SERVICE] == 0 &&
            measure_matters(MEASURE_DOWNTIME, other->downtime - own->downtime, own->downtime);
 }
 
-/* The other figures of `verify` are means over faults that are not equally likely. */
+/* The other figures of `verify` are means over faults that are not equally likely. A row that is
+ * aborted more often does less work, so that it has less downtime is no gain. */
 static bool is_better(const struct vary_table *table, const struct choice_row *row,
                       const struct choice_row *than, enum measure measure)
 {
     return (vary_table_is_sampled(table) || measure == MEASURE_DURATION) &&
+           (choice_is_harm(measure) ||
+            !choice_is_worse(&table->rule, row, than, MEASURE_ABORTED)) &&
            choice_beats(&table->rule, row, than, measure, false);
 }
 
@@ -165,11 +170,14 @@ static void append_differences(struct cau_text *text, const struct vary_table *t
     }
     for (enum measure measure = 0; measure < MEASURES; measure++) {
         if (is_better(table, better, worse, measure)) {
-            CAU_OWNED char *title = vary_format_title(table, measure);
+            bool by_means = choice_quotes_means(better, worse, measure);
+            CAU_OWNED char *title =
+                by_means ? xstrdup("mean duration") : vary_format_title(table, measure);
+            const double *of_row = by_means ? row->means : row->figures;
+            const double *of_baseline = by_means ? row->best->means : row->best->figures;
             cau_text_item(&list, "; ", "%c%s %s instead of %s", tolower((unsigned char)*title),
-                          title + 1,
-                          choice_format(&table->rule, measure, row->figures[measure], own),
-                          choice_format(&table->rule, measure, row->best->figures[measure], other));
+                          title + 1, choice_format(&table->rule, measure, of_row[measure], own),
+                          choice_format(&table->rule, measure, of_baseline[measure], other));
         }
     }
     cau_text_printf(text, list.size > 0 ? "%s: %s\n" : "", row->name, list.data);
@@ -207,4 +215,31 @@ struct output *vary_output_contrast(struct vary_table *table)
         }
     }
     return out;
+}
+
+void vary_add_design_notes(struct output *out, const struct vary_table *table)
+{
+    const struct scenario *scenario = table->question->scenario;
+    bool has_null = false, has_failures = false;
+    for (uint32_t i = 0; i < table->vary->row_count; i++) {
+        has_failures |= sim_has_failures(table->rows[i].scenario);
+    }
+    for (uint32_t i = 0; i < table->vary->axis_count; i++) {
+        has_null |= strv_contains(&table->vary->shown[i], "null");
+    }
+    output_field(out, "Note",
+                 "Caucus recommends no design. It knows neither their prices nor their speed under "
+                 "load, which synchronous replication lowers.");
+    if (has_null) {
+        output_field(out, "Note",
+                     "null gives a key its default, such as a third site for the witness.");
+    }
+    if (!has_failures) {
+        output_field(
+            out, "Note",
+            "Nothing fails in the random runs; --assume typical adds example failure rates.");
+    } else if (table->question->over.assume != nullptr && scenario->site_count > 1) {
+        output_field(out, "Note",
+                     "The assumed rates include no loss of a whole site; the single faults do.");
+    }
 }

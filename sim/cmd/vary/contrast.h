@@ -6,15 +6,18 @@
 #include "sim/cmd/vary/table.h"
 
 #define VARY_FAULTS_NOTE                                                                           \
-    "Single faults, each at its worst moment; an outage counts only if it ends."
+    "single faults, each at its worst moment, for the faults and the longest outage."
 
 /* Keeps the description of a row's worst cases. */
 void vary_keep_worst_cases(struct vary_table *table, uint32_t row,
                            const struct verify_cases *cases);
 
 /* Starts an output with the gravest difference between the rows, the table, and what each row gains
- * and costs beside the baseline. That is the current row, or else the first, and its verdict is the
+ * and costs beside the baseline. That is the current row, and its verdict is the
  * exit code. */
 struct output *vary_output_contrast(struct vary_table *table);
+
+/* Adds what a forecast of designs does not show. */
+void vary_add_design_notes(struct output *out, const struct vary_table *table);
 
 #endif

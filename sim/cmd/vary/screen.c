@@ -121,7 +121,7 @@ static void render(struct output *out, const void *data, struct screen_limits li
     screen_add_verdicts(out, &labeled, &table->rows[table->choice].assessment, limits);
     vary_table_add(out, table, columns, count, shown);
     if (limits.minor && equal.size > 0) {
-        output_paragraph(out, VARY_ABOUT_EQUAL, equal.data);
+        vary_add_equal(out, table, equal.data);
     }
     vary_append_flags(&flags, table->vary, table->choice, table->question);
     if (flags.size > 0 && table->advises) {

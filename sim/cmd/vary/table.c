@@ -179,12 +179,17 @@ static void share_minimums(struct vary_table *table)
 int vary_table_init(struct vary_table *table, enum engine_id *engine, struct cau_text *notes)
 {
     struct vary *vary = table->vary;
+    bool has_current =
+        table->question->subject == vary->first_file; /* then the first row will do */
     int code = vary_expand(vary, table->question);
     for (uint32_t i = 0; code == 0 && i < vary->row_count; i++) {
         code = init_row(table, i, engine, notes);
-        if (code == 0 && table->advises && i + 1 == vary->combinations) {
+        has_current |= table->rows[i].row.preferred;
+        if (code == 0 && i + 1 == vary->combinations && table->advises) {
             add_current_values(table);
             vary_add_held(vary, table->question->scenario);
+        } else if (code == 0 && i + 1 == vary->combinations && !has_current) {
+            vary_add_unchanged(vary);
         }
     }
     if (code == 0) {
@@ -349,7 +354,9 @@ static void add_worst_cells(struct output *out, const struct vary_table *table,
         }
     }
     output_cell(out, "%s",
-                measure_format(MEASURE_DOWNTIME, worst->known ? worst->downtime : NAN, buf));
+                worst->by_harm[CHOICE_ENDS_SERVICE] > 0
+                    ? "endless"
+                    : measure_format(MEASURE_DOWNTIME, worst->known ? worst->downtime : NAN, buf));
 }
 
 void vary_table_add(struct output *out, const struct vary_table *table, const size_t *shown,
@@ -417,6 +424,12 @@ size_t vary_table_columns(const struct vary_table *table, size_t columns[CHOICE_
     return different;
 }
 
+void vary_add_equal(struct output *out, const struct vary_table *table, const char *equal)
+{
+    output_paragraph(out, "About equal in %sall rows: %s.",
+                     table->advises ? "" : "the random runs of ", equal);
+}
+
 /* Adds a table of the measures that differ, and a sentence with the others. */
 static void add_measures(struct output *out, const struct vary_table *table)
 {
@@ -424,7 +437,7 @@ static void add_measures(struct output *out, const struct vary_table *table)
     CAU_TEXT(equal);
     vary_table_add(out, table, columns, vary_table_columns(table, columns, &equal), NULL);
     if (equal.size > 0) {
-        output_paragraph(out, VARY_ABOUT_EQUAL, equal.data);
+        vary_add_equal(out, table, equal.data);
     }
 }
 

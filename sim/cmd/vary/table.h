@@ -73,7 +73,9 @@ bool vary_table_is_sampled(const struct vary_table *table);
  * their ranges, to `equal`. */
 size_t vary_table_columns(const struct vary_table *table, size_t columns[CHOICE_CRITERIA],
                           struct cau_text *equal);
-#define VARY_ABOUT_EQUAL "About equal in all rows: %s."
+
+/* Adds the sentence with those others. */
+void vary_add_equal(struct output *out, const struct vary_table *table, const char *equal);
 
 /* Adds the table with these measures. `rows` selects the rows, or is NULL for all. */
 void vary_table_add(struct output *out, const struct vary_table *table, const size_t *shown,

@@ -139,7 +139,7 @@ static const char *list_settings(const struct vary *vary, uint32_t row, const st
     const char *file = NULL;
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         const struct sim_axis *axis = &vary->axes[i];
-        if (streq(axis->name, SIM_AXIS_FILES)) {
+        if (is_given(vary, row, i) && streq(axis->name, SIM_AXIS_FILES)) {
             file = axis->values.list[vary->rows[row][i]];
         } else if (is_given(vary, row, i)) {
             strv_addf(ret, "%s%s=%s", axis->option != NULL ? "policy." : "", axis->name,
@@ -194,7 +194,12 @@ int vary_scenario(const struct vary *vary, uint32_t row, const struct question *
     CAU_OWNED char *why = NULL;
     const char *file = vary_inputs(vary, row, question, &over);
     if (vary_has_design(vary) && (!streq(file, question->subject) || question_has_file(question))) {
-        return question_read_file(question, file, &over, ret);
+        CAU_TEXT(context);
+        for (uint32_t i = 0; i < vary->axis_count; i++) {
+            cau_text_item(&context, " ", "--vary %s=%s", vary->axes[i].name,
+                          vary_value(vary, row, i));
+        }
+        return question_read_file(question, file, &over, context.data, ret);
     }
     *ret = read_row(vary, row, question->scenario, &why);
     return *ret != NULL ? 0 : cau_usage_error(vary->command, "--vary: %s", why);
@@ -225,6 +230,15 @@ void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *b
         scenario_free(scenario);
     }
     strv_add(&vary->shown[axis], value);
+}
+
+void vary_add_unchanged(struct vary *vary)
+{
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        vary->rows[vary->row_count][i] = (uint8_t)vary->shown[i].count;
+        strv_add(&vary->shown[i], "unchanged");
+    }
+    vary->row_count++;
 }
 
 void vary_add_held(struct vary *vary, const struct scenario *base)

@@ -54,6 +54,9 @@ const char *vary_inputs(const struct vary *vary, uint32_t row, const struct ques
 /* Adds the value that an option has in `base`, and a row for each valid combination with it. */
 void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *base);
 
+/* Adds a row that changes nothing. */
+void vary_add_unchanged(struct vary *vary);
+
 /* A value of max_failed_nodes below the current one can raise max_lost_nodes, and be less safe for
  * that reason alone. Adds a row for each such value in which max_lost_nodes stays as it is. */
 void vary_add_held(struct vary *vary, const struct scenario *base);

@@ -464,10 +464,9 @@ static const struct cau_command command = {
     .common = "--require --out --details --faults --vary --profile",
     .print_more = print_more,
     .notes = QUESTION_OPTIONS_HELP,
-    .exit_codes =
-        "0 all requirements are met (with --vary: in the current row, or else the first); 1 a "
-        "requirement fails or is inconclusive; 64 usage error; 65 invalid scenario, profile, "
-        "directory or part; 69 cluster unreachable; 70 a bug in Caucus was found.",
+    .exit_codes = "0 all requirements are met (with --vary: in the current row); 1 a requirement "
+                  "fails or is inconclusive; 64 usage error; 65 invalid scenario, profile, "
+                  "directory or part; 69 cluster unreachable; 70 a bug in Caucus was found.",
     .word = parse_subject,
     .option = sim_over_option,
     .run = execute,

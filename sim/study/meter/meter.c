@@ -253,9 +253,7 @@ void sim_meter_read(struct sim_meter *meter, const struct sim_outcome *outcome, 
     }
     read_outcome(outcome, ret);
     for (uint32_t i = 0; i < outcome->fault_count; i++) {
-        const struct scenario_when *when = &scenario->faults[i].when;
-        bool missed = outcome->faults[i] == 0 && !when->per && when->every.law != LAW_EXPONENTIAL;
-        ret->missed_faults |= (uint64_t)missed << result_fault_bit(i);
+        ret->missed_faults |= (uint64_t)(outcome->faults[i] == 0) << result_fault_bit(i);
     }
     node_meter_read(&meter->nodes, scenario,
                     ret->of[RESULT_OUTCOME] == RESULT_FAILED && !sim_is_limit_exceeded(why), ret);

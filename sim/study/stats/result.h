@@ -145,7 +145,7 @@ static inline uint32_t result_fault_bit(uint32_t fault)
 struct result {
     int64_t of[RESULT_COLUMNS];
     /* Not stored. */
-    uint64_t missed_faults; /* those that did not strike, except the ones with a constant chance */
+    uint64_t missed_faults; /* those that did not strike */
     uint32_t worst_service; /* the index of the one that RESULT_WORST_DOWN is about, unless 0 ms */
     uint32_t down_too_long; /* a bit for each requirement on downtime whose event happened */
     uint32_t unasked_out;   /* the most nodes out when a placement that matters was guessed */

@@ -400,7 +400,8 @@ bool tune_check_change(struct tune *tune, uint32_t index, bool may_lose)
 static bool challenge(struct tune *tune, uint32_t index, uint32_t other, double ratio)
 {
     for (uint32_t runs = FIRST_RUNS; tune->trials[index].rejected == NULL; runs *= 2) {
-        if (!tune_simulate(tune, index, TUNE_SEARCH, runs < tune->runs ? runs : tune->runs)) {
+        if (!tune_simulate(tune, 0, TUNE_SEARCH, MIN(runs, tune->runs)) ||
+            !tune_simulate(tune, index, TUNE_SEARCH, MIN(runs, tune->runs))) {
             return false;
         }
         struct tune_sample sample = sample_of(tune, index);
@@ -722,7 +723,8 @@ int tune_run(struct tune *tune)
     begin_stage(tune, tune->runs + tune->test_runs + (uint64_t)tune->candidates * FIRST_RUNS,
                 searching + testing + simplifying + finishing);
     tune_add(tune, &present, UINT32_MAX);
-    if (!tune_simulate(tune, 0, TUNE_SEARCH, tune->runs) ||
+    /* Otherwise the present policy gets the runs of the search only as its challengers do. */
+    if ((tune->for_charts && !tune_simulate(tune, 0, TUNE_SEARCH, tune->runs)) ||
         !tune_simulate(tune, 0, TUNE_TEST, tune->test_runs)) {
         return tune->rc;
     }
