@@ -73,7 +73,7 @@ want "the default order needs no guess" [ "$(grep -c placement_guessed run/world
 ends 0 capture --cib large.xml --questions 98 --out all.json
 for name in fast all; do
     ends 0 forecast $name.json --runs 10 --format json
-    jq 'del(.Text, .Losses)' out >$name.forecast
+    jq 'del(.Text, .Losses, .Events[].Example, .Harms[].Example)' out >$name.forecast
 done
 want "asking about all pairs does not change its forecast" diff -u all.forecast fast.forecast
 
@@ -83,7 +83,7 @@ first() { jq '[.placement.moves[] | select(.from == 0 and (.out | length == 1))]
 for budget in 0 17 18; do
     ends 0 capture --cib "$shop" --questions $budget --out $budget.json
     ends 0 forecast $budget.json --runs 10 --format json
-    jq 'del(.Text, .Losses)' out >$budget.forecast
+    jq 'del(.Text, .Losses, .Events[].Example, .Harms[].Example)' out >$budget.forecast
 done
 want "with 17, each node leaves first, but not each pair" [ "$(first 17.json) $(($(pairs 17.json) < 6))" = "3 1" ]
 want "with 18, each pair is out" [ "$(pairs 18.json)" = 6 ]

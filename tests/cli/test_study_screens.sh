@@ -96,7 +96,7 @@ expect_match seen '(current)'
 command="verify pair.json --fault-kinds crash --vary max_failed_nodes=0..1 --require quorum --require 'out<=2'"
 fits 1 "$command"
 sh -c "'$CAUCUS' $command --jobs 1" >whole 2>/dev/null || true
-expect_match joined 'quorum (max_failed_nodes=0): FAIL.*out<=2 (max_failed_nodes=0): PASS'
+expect_match joined 'quorum (max_failed_nodes=unchanged): FAIL.*out<=2 (max_failed_nodes=unchanged): PASS'
 expect_match joined 'no advice'
 keeps_whole "$command"
 

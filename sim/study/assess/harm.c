@@ -254,24 +254,29 @@ static void set_overall(struct sim_harm *harm, const struct scenario *scenario)
     harm->overall_error = weights > 0 ? sqrt(variance) / weights : 0;
 }
 
+/* Adds the cells of one kind, with at most so many runs. */
+static void add_kind(struct batch *batch, struct sim_harm *harm, enum scenario_bad_kind kind,
+                     uint32_t runs)
+{
+    const struct scenario *scenario = batch->options->scenario;
+    harm->mean[kind] = NAN;
+    if (scenario_has_bad_kind(scenario, kind)) {
+        add_cell(batch, harm, kind, kind == BAD_CRASHES ? runs : SIM_HARM_KIND_RUNS);
+        if (sim_harm_tries_past_canaries(kind) && scenario->options.policy.canary != 0) {
+            add_cell(batch, harm, kind, SIM_HARM_KIND_RUNS)->spares_canaries = true;
+        }
+    }
+}
+
 struct sim_harm sim_harm_measure(const struct sim_estimate_options *options)
 {
-    const struct scenario *scenario = options->scenario;
     struct sim_harm harm = {0};
     struct batch batch = {.options = options};
     for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
-        harm.mean[kind] = NAN;
-        if (!scenario_has_bad_kind(scenario, kind)) {
-            continue;
-        }
-        add_cell(&batch, &harm, kind,
-                 kind == BAD_CRASHES ? SIM_HARM_DELAYED_RUNS : SIM_HARM_KIND_RUNS);
-        if (sim_harm_tries_past_canaries(kind) && scenario->options.policy.canary != 0) {
-            add_cell(&batch, &harm, kind, SIM_HARM_KIND_RUNS)->spares_canaries = true;
-        }
+        add_kind(&batch, &harm, kind, SIM_HARM_DELAYED_RUNS);
     }
     run_batch(&batch);
-    set_overall(&harm, scenario);
+    set_overall(&harm, options->scenario);
     return harm;
 }
 
@@ -430,18 +435,21 @@ char *sim_harm_describe_worse(const struct sim_harm *harm, const struct sim_harm
 }
 
 char *sim_harm_screen(const struct sim_estimate_options *options, const struct sim_harm *than,
-                      uint32_t allowed)
+                      uint32_t allowed, bool *ret_past_canaries)
 {
     char *why = NULL;
     for (enum scenario_bad_kind kind = 0; why == NULL && kind < BAD_KINDS; kind++) {
         struct sim_harm harm = {0}; /* so the other kinds are no worse */
-        if (scenario_has_bad_kind(options->scenario, kind)) {
-            sim_harm_measure_kind(&harm, options, kind, SIM_HARM_KIND_RUNS);
-        }
+        struct batch batch = {.options = options};
+        add_kind(&batch, &harm, kind, SIM_HARM_KIND_RUNS);
+        run_batch(&batch);
         if (kind != BAD_CRASHES || (harm.mean[kind] > fmax(than->mean[kind], allowed) &&
                                     sim_harm_is_clearly_worse(&harm, than, kind))) {
             why = sim_harm_describe_worse(&harm, than, allowed);
         }
+        *ret_past_canaries = why == NULL && allowed == 0 && sim_harm_tries_past_canaries(kind) &&
+                             sim_harm_is_worse_past_canaries(&harm, than, kind, true);
+        why = *ret_past_canaries ? sim_harm_describe_past_canaries(&harm, than, kind) : why;
     }
     return why;
 }

@@ -77,10 +77,11 @@ bool sim_harm_clearly_costs_quorum(const struct sim_harm *harm, const struct sim
  * Returns a description (malloc'd), or NULL. */
 char *sim_harm_describe_quorum(const struct sim_harm *harm, const struct sim_harm *than);
 
-/* Tries each kind in a few runs, until one is worse than under `than`. Returns as
- * sim_harm_describe_worse does, but after NULL all runs may still show a worse kind. */
+/* Tries each kind in a few runs, until one is worse than under `than`, or with `allowed` 0 is so
+ * past the canaries. Returns as sim_harm_describe_worse does, but after NULL all runs may still
+ * show a worse kind. */
 char *sim_harm_screen(const struct sim_estimate_options *options, const struct sim_harm *than,
-                      uint32_t allowed);
+                      uint32_t allowed, bool *ret_past_canaries);
 
 /* Describes the kind that sim_harm_find_worse returns, as in "an update that does not boot harms 5
  * nodes instead of 2" (malloc'd). Returns NULL if there is none. */

@@ -87,8 +87,8 @@ static int percent_decimals(double share, double error)
 {
     double rest = 100 * fmin(share, 1 - share); /* weights add up to 1 only within rounding */
     int most = rest < 1e-10 || rest >= 10 ? 0 : MAX(1, first_decimal(rest));
-    /* Rounding to a first digit of 1 or 2 could hide a difference of a third. */
-    if (error > 0 && most > 0 && rest * pow(10, first_decimal(rest)) < 3) {
+    /* Rare harm decides first, and a first digit of 1 or 2 could hide a difference of a third. */
+    if (error > 0 && most > 0 && rest < 1 && rest * pow(10, first_decimal(rest)) < 3) {
         return first_decimal(rest) + 1;
     }
     return known_decimals(rest, 100 * error, most);

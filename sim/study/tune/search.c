@@ -276,7 +276,10 @@ static bool measure_harm(struct tune *tune, uint32_t index, bool screens)
         return false;
     }
     if (screens) {
-        trial->rejected = sim_harm_screen(&options, &tune->trials[0].harm, tune->max_harmed);
+        bool past_canaries = false; /* then no canary can help */
+        trial->rejected =
+            sim_harm_screen(&options, &tune->trials[0].harm, tune->max_harmed, &past_canaries);
+        trial->by_harm = trial->rejected != NULL && !past_canaries;
     }
     if (!screens || trial->rejected == NULL) {
         trial->harm = sim_harm_measure(&options);
@@ -300,19 +303,12 @@ static bool check_harm(struct tune *tune, uint32_t index)
         return false;
     }
     if (trial->rejected == NULL) {
-        trial->rejected =
-            sim_harm_describe_worse(&trial->harm, &tune->trials[0].harm, tune->max_harmed);
-    }
-    if (trial->rejected == NULL && tune->max_harmed == 0) {
-        trial->rejected = sim_harm_describe_quorum(&trial->harm, &tune->trials[0].harm);
-    }
-    trial->by_harm = trial->rejected != NULL; /* a canary cannot help with what follows */
-    for (enum scenario_bad_kind kind = 0; tune->max_harmed == 0 && kind < BAD_KINDS; kind++) {
         const struct sim_harm *present = &tune->trials[0].harm;
-        if (trial->rejected == NULL && sim_harm_tries_past_canaries(kind) &&
-            sim_harm_is_worse_past_canaries(&trial->harm, present, kind, true)) {
-            trial->rejected = sim_harm_describe_past_canaries(&trial->harm, present, kind);
+        trial->rejected = sim_harm_describe_worse(&trial->harm, present, tune->max_harmed);
+        if (trial->rejected == NULL && tune->max_harmed == 0) {
+            trial->rejected = sim_harm_describe_quorum(&trial->harm, present);
         }
+        trial->by_harm = trial->rejected != NULL;
     }
     trial->by_fault = trial->rejected != NULL;
     return trial->rejected == NULL;

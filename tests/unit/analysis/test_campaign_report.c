@@ -205,9 +205,8 @@ static void write_policies(const struct policy *policies)
 static void test_answer(void)
 {
     POLICIES({"one", 100, 10, 0}, {"rash", 20, 50, 0}, {"two", 60, 10, 0}, {"three", 40, 10, 0});
-    answers("Choose three: quorum is lost less often than with rash (10 % against 50 %), and it is "
-            "faster than with two (40m against 1h). But with rash, it is faster (20m against "
-            "40m).\n");
+    answers("Choose three: quorum is lost less often than with rash (10 % against 50 %).\n");
+    says("- With rash, it is faster (20m against 40m).\n");
     POLICIES({"one", 100, 10, 0}, {"chance", 100, 12, 0}, {"seconds", 101, 10, 0});
     answers(
         "Choose chance: it is faster than with seconds (1h40m against 1h41m, on average over the "
@@ -229,13 +228,13 @@ static void test_reasons_are_about_the_choice(void)
 static void test_aborting_is_no_merit(void)
 {
     POLICIES({"hasty", 10, 0, 95}, {"slow", 100, 20, 0});
-    answers("Choose slow: more runs finish than with hasty (100 % against 5 %). But with hasty, "
-            "quorum is lost less often (0 % against 20 %).\n");
+    answers("Choose slow: more runs finish than with hasty (100 % against 5 %).\n");
+    says("- With hasty, quorum is lost less often (0 % against 20 %).\n");
     POLICIES({"hasty", 10, 40, 40}, {"slow", 100, 55, 0}); /* worse for each run that finishes */
     answers("Choose slow: more runs finish than with hasty");
     POLICIES({"hasty", 10, 0, 20}, {"slow", 100, 20, 0});
-    answers("Choose hasty: quorum is lost less often than with slow (0 % against 20 %). But with "
-            "slow, more runs finish (100 % against 80 %).\n");
+    answers("Choose hasty: quorum is lost less often than with slow (0 % against 20 %).\n");
+    says("- With slow, more runs finish (100 % against 80 %).\n");
     print_report((enum summary_event)CAMPAIGN_CANCELED);
     says("Choose slow: the run is canceled less often than with hasty (0 % against 20 %).");
 }
@@ -275,8 +274,7 @@ static void test_option(void)
     write_values(50);
     write_plan("{\"factors\":[{\"name\":\"x\",\"path\":\"policy.max_failed_nodes\"}]}");
     /* The one loss of quorum with x=1 is noise, and does not outweigh its smaller downtime. */
-    answers("Choose x=1: fewer nodes are lost than with x=3 (0.00 against 1.00), and there is less "
-            "downtime than with x=2 (1m against 1m2s).\n\n"
+    answers("Choose x=1: fewer nodes are lost than with x=3 (0.00 against 1.00).\n\n"
             "  Policy  Duration 90th pct  Run finishes  Nodes unpatched  Nodes lost  Worst "
             "downtime  Quorum lost\n"
             "  x=0                   10m         100 %             5.00        0.00              "
@@ -335,8 +333,9 @@ static void test_worse_worst_case(void)
                 run % 100, run % 100, fast ? 600000 : 900000, run == 100 ? 300000 : 60000);
     }
     fclose(file);
-    answers("Choose fast: it is faster than with slow (10m against 15m). The worst case is worse "
-            "with fast than with slow: a service is down for up to 5m, against 1m.\n");
+    answers("Choose fast: it is faster than with slow (10m against 15m).\n");
+    says("- The worst case is worse with fast than with slow: a service is down for up to 5m, "
+         "against 1m.\n");
 }
 
 /* A condition cannot be chosen, and one run of each case gives no interval. */

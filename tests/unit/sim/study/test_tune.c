@@ -98,7 +98,7 @@ static void test_vary_and_hold(void)
     static const char *const wrong[][2] = {
         {"max_failed_nodes", "must be OPTION=VALUES"},
         {"max_failed_nodes=1..3x..", "max_failed_nodes=1..3x..: at least two values"},
-        {"luck=1..3", "luck: unknown option"},
+        {"luck=1..3", "luck: neither an option nor"},
         {"soak=1..99999999999", "soak: must be two valid values"},
         {"soak=0,1..99", "soak: more than the limit of 64 values"},
         {"max_retries_per_node=0..65", "max_retries_per_node: must be two valid values"},
