@@ -63,7 +63,7 @@ if command -v gnuplot >/dev/null; then
     call 0 report whole
     wording_part gnuplot
     expect_wording out '^- ansible-as-it-is .* 12 .* 12 .* 0 '
-    expect_wording out '^Keep caucus: .* rejects caucus-three, .* 2 .* 8 ' # the choice, and how many rows are ruled out
+    expect_wording out '^Keep caucus[:;] .* rejects caucus-three, .* 2 .* 8 ' # the choice, and how many rows are ruled out
     wording_part
     want "the fastest tool is not among the best trade-offs" [ "$(grep -c '^front,.*ansible-as-it-is' whole/figures/risk.csv)" = 0 ]
     want "each is compared with the first" grep -q '^6,mco,caucus,12,' whole/comparison.csv
