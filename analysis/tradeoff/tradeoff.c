@@ -69,8 +69,8 @@ static void add_contrasts(struct chart *chart)
             }
         }
     }
-    for (size_t c = 0; sampled && c < MEASURES; c++) {
-        if (rows_differ(choice, c)) {
+    for (size_t c = 0; c < MEASURES; c++) {
+        if ((sampled || choice_needs_no_sample(c)) && rows_differ(choice, c)) {
             add_panel(chart, c);
         }
     }

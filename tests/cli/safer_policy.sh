@@ -20,10 +20,11 @@ for seed in 1 2; do
     expect_json out '.Recommended.Intervals.NodesHarmedPerBadUpdate | .[0] < 3.86 and .[1] > 3.86 and .[1] - .[0] < 0.5'
     expect_json_wording .Text '(3[.][89] .* 5[.][34])'
 done
-is '[.DecidedBy, .Ties, .HoldsAtTenthOfRates, .TiesAtTenthOfRates]' '[["NodesHarmedPerBadUpdate"],[],true,false]'
+# At a tenth of the rates, the gain is too small to justify a change.
+is '[.DecidedBy, .Ties, .HoldsAtTenthOfRates, .TiesAtTenthOfRates]' '[["NodesHarmedPerBadUpdate"],[],false,true]'
 
 echo "the order of the values does not matter"
-cluster seven '.bad_updates = {fails: "0.1%"} | .policy.max_failed_nodes = 6' --nodes 7
+cluster seven '.bad_updates = {fails: "1%"} | .policy.max_failed_nodes = 6' --nodes 7
 for values in 1,2 2,1; do
     ends 0 forecast seven.json --runs 100 --vary max_failed_nodes=$values --format json
     is '.Recommended.Options.max_failed_nodes' '"1"'

@@ -153,7 +153,7 @@ plan option.json 70 'del(.policies) | .factors = [{name: "most", path: "policy.m
 call 0 option.json --out option
 call 0 report option --format json
 is '[.KeepCurrent, .Rows[].Chosen]' '[true,false,true]' # neither row is as safe as the current limit
-expect_json_wording .Answer 'most=3: .*unpatched.* most=0 '
+expect_json_wording .Answer 'best .* most=3.* rejects most=3'
 plan single.json 70 'del(.policies, .factors)'
 call 0 single.json --out single
 if command -v gnuplot >/dev/null; then
@@ -174,8 +174,7 @@ call 64 report alone --risk luck
 call 65 report nowhere
 
 call 64 repeat whole 17
-call 64 repeat whole 17 3
-expect_wording err '^caucus campaign: --out: '
+call "$run_code" repeat whole 17 3 --no-charts # without --out, it only prints the summary
 call 64 night whole 17 3 --out night --again
 call 64 night whole 17 "$runs" --out night
 expect_wording err "^caucus campaign: RUN: .*0\.\.$((runs - 1))\b.* $runs\b"

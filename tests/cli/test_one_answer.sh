@@ -56,9 +56,9 @@ echo "one yardstick for min_instances"
 echo '{"min_instances": ["db=2"]}' >minimum.json
 echo '{}' >empty.json
 check 0 minimum.json --on db.json --against empty.json
-is '.Scenarios[0].Findings | map(select(.Effect != "Same"))' '[]'
-check 0 empty.json --on db.json --against minimum.json
-is '.Scenarios[0].Findings | map(select(.Effect != "Same"))' '[]'
+is '.Scenarios[0].Findings | map(select(.Effect != "Same") | [.Key, .Effect])' '[["MinInstances","Gain"]]'
+check 1 empty.json --on db.json --against minimum.json
+is '.Scenarios[0].Findings | map(select(.Effect != "Same") | [.Key, .Effect])' '[["MinInstances","LessSafe"]]'
 ends 0 forecast db.json --profile minimum.json --vary 'min_instances=db=1;db=2' --runs 10 --format json
 expect_json out '.KeepCurrent and (.Rows | map(.NoSpareCopySeconds) | .[0] == .[1] and .[0] > 0)'
 jq -n '{campaign: 1, scenario: "db.json", runs: 2, policies: [{name: "low"}, {name: "high", profile: "minimum.json"}]}' \

@@ -10,7 +10,8 @@ simulate() { # CODE SCENARIO OPTION...
     ends "$code" simulate "$@" --engine heap --no-charts --out run --force
 }
 reports_loss() {
-    expect_json run/report.json '.ClusterResult | [.Items[].Id][:2] == ["Fault", "LostWrites"] and any(.Items[]; .Id == "CompareReplicas")'
+    expect_json run/report.json '.ClusterResult | [.Items[].Id] |
+        .[0] == "Fault" and (. - ["Fault"])[0] == "LostWrites" and index("CompareReplicas") != null'
     expect_match out '^Cause *writes may be lost'
 }
 loses() { expect_json run/manifest.json ".result.writes_lost == $1"; }

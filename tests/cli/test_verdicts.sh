@@ -29,7 +29,7 @@ for command in forecast verify\ --faults=1; do
 done
 tune 1 tune three.json "$@"
 line_wording 1
-want "the same verdicts: $(cat out)" [ "$(sed -n 2,5p out | cut -d' ' -f2 | xargs)" = 'FAIL: FAIL: PASS: PASS:' ]
+want "the same verdicts: $(cat out)" [ "$(grep -v '^Example' out | sed -n 2,5p | cut -d' ' -f2 | xargs)" = 'FAIL: FAIL: PASS: PASS:' ]
 ends 64 policy validate --on three.json --require quorum
 ends 64 verify three.json --require 'P(failed)<=own'
 

@@ -97,7 +97,7 @@ want "assumptions are named" grep -q '^Assumed    typical' out
 
 # Nothing ever fails in this scenario, so no number of runs shows a risk. But if nodes of both sites restart at once and
 # the sites lose each other, neither has quorum.
-jq 'del(.faults) | del(.updates[].failure) | del(.roles)' "$scenarios/six-nodes.json" >quiet.json
+jq 'del(.faults) | del(.updates[].failure) | del(.roles) | .node_defaults.boot = "6m" | .storage.resync = "8m"' "$scenarios/six-nodes.json" >quiet.json
 small 1 quiet.json --vary max_parallel_nodes=1..2 --hold site_aware_updating_order --out quiet
 answer '`--.*`'
 expect_match out '^Safer  *--'

@@ -62,7 +62,7 @@ static bool has_shorter_outage(const struct choice_row *row, const struct choice
 static bool is_better(const struct vary_table *table, const struct choice_row *row,
                       const struct choice_row *than, enum measure measure)
 {
-    return (vary_table_is_sampled(table) || measure == MEASURE_DURATION) &&
+    return (vary_table_is_sampled(table) || choice_needs_no_sample(measure)) &&
            (choice_is_harm(measure) ||
             !choice_is_worse(&table->rule, row, than, MEASURE_ABORTED)) &&
            choice_beats(&table->rule, row, than, measure, false);

@@ -404,11 +404,16 @@ void vary_table_add(struct output *out, const struct vary_table *table, const si
 size_t vary_table_columns(const struct vary_table *table, size_t columns[CHOICE_CRITERIA],
                           struct cau_text *equal)
 {
-    if (!vary_table_is_sampled(table)) {
-        columns[0] = MEASURE_DURATION;
-        return 1;
-    }
     size_t count = choice_columns(&table->rule, columns), different = 0;
+    if (!vary_table_is_sampled(table)) {
+        for (size_t i = 0; i < count; i++) {
+            size_t c = columns[i];
+            columns[different] = c;
+            different += c == MEASURE_DURATION ||
+                         (choice_needs_no_sample(c) && vary_rows_differ(&table->rule, c));
+        }
+        return different;
+    }
     bool any_differs = false;
     for (size_t i = 0; i < count; i++) {
         any_differs |= vary_rows_differ(&table->rule, columns[i]);

@@ -3,8 +3,34 @@
 #include "sim/cmd/forecast/answer.h"
 #include "sim/cmd/vary/contrast.h"
 #include "sim/cmd/verify/answer.h"
+#include "sim/study/assess/harm.h"
+#include "sim/study/meter/measure.h"
 
 #include <math.h>
+
+static double time_without_spare_copy(const struct verify_space *space)
+{
+    const struct sim_run_options options = {.scenario = &space->base.scenario,
+                                            .engine = ENGINE_HEAP,
+                                            .seed = space->judge.seed,
+                                            .quiet = true};
+    CAU_OWNED char *why = NULL;
+    SIM_MEASUREMENT run;
+    return sim_measure_run(&run, options, &why) ? measure_of(MEASURE_NO_SPARE_COPY, &run.result)
+                                                : NAN;
+}
+
+/* Weights the kinds of bad update by their rates, as a forecast does. */
+static void set_harm(struct choice_row *row, const struct sim_estimate_options *options)
+{
+    double rate = scenario_bad_rate(options->scenario);
+    if (rate > 0) {
+        const struct sim_harm harm = sim_harm_measure(options);
+        row->figures[MEASURE_HARMED] = harm.overall;
+        row->means[MEASURE_HARMED] = rate * harm.overall;
+        row->errors[MEASURE_HARMED] = harm.overall_error;
+    }
+}
 
 /* A measure that is not set here stays unknown. */
 static void set_figures(struct sim_variant *row, const struct verify_costs *costs,
@@ -37,6 +63,7 @@ static void set_figures(struct sim_variant *row, const struct verify_costs *cost
     figures[MEASURE_UNPATCHED] = unpatched / costs->count;
     figures[MEASURE_ABORTED] = aborted / costs->count;
     figures[MEASURE_DOWNTIME] = (double)longest / 1e6;
+    figures[MEASURE_NO_SPARE_COPY] = time_without_spare_copy(space);
     figures[MEASURE_DURATION] = planned->aborted ? INFINITY : (double)planned->length / 1e6;
     memcpy(row->row.means, figures, sizeof row->row.means);
 }
@@ -74,6 +101,7 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
         code = required_sample(&row->assessment, &row->estimate, sample, "verify");
     }
     set_figures(row, &costs, worst.timings.search.space);
+    set_harm(&row->row, &sample);
     vary_keep_worst_cases(table, index, &worst.cases);
     *ret_faults = costs.count;
     free(costs.list);
@@ -99,7 +127,7 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
     struct json_writer json = {.out = &text};
     answer_begin_json(&json, table->question, NULL);
     json_put_uint(&json, "Faults", faults);
-    output_field(out, "Based on", VARY_FAULTS_NOTE "%s",
+    output_field(out, "Based on", VARY_FAULTS_NOTE " Other times are for a fault-free run.%s",
                  search->faults > 1 ? " Combinations of faults count only for the requirements."
                                     : "");
     output_field(

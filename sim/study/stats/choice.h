@@ -124,6 +124,14 @@ static inline bool choice_is_harm(size_t criterion)
     return criterion < MEASURE_UNPATCHED || criterion == CHOICE_RISK;
 }
 
+/* Can rows be compared by this measure without random runs? Its figure is that of a fault-free run
+ * or of a bad update. */
+static inline bool choice_needs_no_sample(size_t criterion)
+{
+    return criterion == MEASURE_HARMED || criterion == MEASURE_NO_SPARE_COPY ||
+           criterion == MEASURE_DURATION;
+}
+
 /* The confidence interval of a figure that is a share of the runs or a number of nodes. It is NAN
  * for other figures, and for a row without `sums`. */
 struct stats_interval choice_interval(const struct choice_row *row, enum measure measure,
