@@ -86,4 +86,4 @@ expect_refusal 65 missing.json forecast two.json --vary scenario=missing.json
 expect_refusal 64 two.json forecast two.json --vary scenario=two.json
 expect_refusal 64 all forecast patroni.json --vary cluster.patroni.synchronous_mode=all
 expect_refusal 64 forecast tune patroni.json --vary cluster.patroni.synchronous_mode=off,on
-finish
+finish "designs: $checks checks"
