@@ -85,7 +85,7 @@ char *sim_endless_limits(const struct cau_policy *policy, const struct cau_polic
                                         "suspend_cluster_node_timeout_minutes"};
     unsigned waits =
         find_endless_waits(policy) & ~(except != NULL ? find_endless_waits(except) : 0);
-    struct cau_text text = {0};
+    CAU_TEXT(text);
 
     for (unsigned i = 0; waits >> i != 0; i++) {
         if (waits >> i & 1) {

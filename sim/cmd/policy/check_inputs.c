@@ -252,6 +252,7 @@ void policy_check_clear(struct policy_check *check)
         struct checked_scenario *checked = &check->scenarios[i];
         free(checked->question.file_name);
         scenario_free(checked->question.scenario);
+        free(checked->question.faults.indexes);
         scenario_free(checked->before);
         free(checked->engine_note);
         strv_clear(&checked->resets);

@@ -439,12 +439,26 @@ static void test_quiet_is_the_same(void)
     }
 }
 
+static void test_endless_limits(void)
+{
+    const struct cau_policy restart = {.reboot_timeout_ms = CAU_NEVER, .stop_after_ms = CAU_NEVER};
+    struct cau_policy both = restart;
+    both.quorum_wait_ms = CAU_NEVER;
+    char *all = sim_endless_limits(&both, nullptr), *added = sim_endless_limits(&both, &restart);
+    CU_ASSERT_STRING_EQUAL(all, "reboot_timeout_minutes and quorum_wait_minutes");
+    CU_ASSERT_STRING_EQUAL(added, "quorum_wait_minutes");
+    CU_ASSERT_PTR_NULL(sim_endless_limits(&restart, &both));
+    free(all);
+    free(added);
+}
+
 static const struct unit_test tests[] = {
     {"a plain run, twice the same", test_plain_run},
     {"what travels is counted", test_messages_are_counted},
     {"death after each part of a turn, and going on", test_death_in_each_part},
     {"a start that never comes holds nothing up", test_a_start_that_never_comes},
     {"runs that do not end", test_runs_that_do_not_end},
+    {"options that allow an endless wait", test_endless_limits},
     {"a level raised too late", test_a_level_raised_too_late},
     {"no such engine", test_no_such_engine},
     {"the backend alone", test_backend_waits},
