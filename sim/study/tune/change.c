@@ -293,33 +293,13 @@ static void list_lower_minimums(struct cau_text *text, const struct side *side,
     }
 }
 
-/* A lower minimum does harm only after an instance is lost, which few random runs show. */
-static void compare_minimums(const struct comparison *comparison)
-{
-    CAU_TEXT(lower);
-    CAU_TEXT(higher);
-    list_lower_minimums(&lower, comparison->after, comparison->before);
-    list_lower_minimums(&higher, comparison->before, comparison->after);
-    enum tune_effect effect =
-        effect_of(comparison, lower.size > 0, higher.size > 0, TUNE_LESS_SAFE);
-    char *text = xasprintf("min_instances %s a drain leave fewer instances: %s",
-                           lower.size > 0 ? "lets" : "no longer lets",
-                           lower.size > 0 ? lower.data : higher.data);
-    add_finding(comparison->change, (struct tune_finding){"MinInstances", effect, NAN, NAN, text});
-}
-
 /* A run that waits forever keeps the lock and its drained nodes, and reports no failure. */
-static void compare_endless_waits(const struct comparison *comparison)
+static void list_endless_waits(struct cau_text *text, const struct side *side,
+                               const struct side *other)
 {
-    const struct cau_policy *before = &comparison->before->scenario.options.policy;
-    const struct cau_policy *after = &comparison->after->scenario.options.policy;
-    CAU_OWNED char *added = sim_endless_limits(after, before);
-    CAU_OWNED char *removed = sim_endless_limits(before, after);
-    enum tune_effect effect = effect_of(comparison, added != NULL, removed != NULL, TUNE_LESS_SAFE);
-    char *text = added != NULL ? xasprintf("a run can wait forever: \"never\" is set for %s", added)
-                               : xasprintf("a run can no longer wait forever for %s",
-                                           removed != NULL ? removed : "");
-    add_finding(comparison->change, (struct tune_finding){"EndlessWait", effect, NAN, NAN, text});
+    CAU_OWNED char *limits =
+        sim_endless_limits(&side->scenario.options.policy, &other->scenario.options.policy);
+    cau_text_say(text, limits != NULL ? limits : "");
 }
 
 /* Lists the services whose writes may be lost under the options of `side`, but not of `other`. */
@@ -338,19 +318,22 @@ static void list_accepted_losses(struct cau_text *text, const struct side *side,
     }
 }
 
-/* The option is less safe even where no simulated run loses a write [SPEC 9.26]. */
-static void compare_accepted_losses(const struct comparison *comparison)
+/* Adds a finding from the options alone, since few random runs would show the harm. `list` names
+ * what one side allows and the other does not, and its text follows `worse` or `better`. */
+static void compare_allowed(const struct comparison *comparison, const char *key,
+                            void (*list)(struct cau_text *text, const struct side *side,
+                                         const struct side *other),
+                            const char *worse, const char *better)
 {
     CAU_TEXT(added);
     CAU_TEXT(removed);
-    list_accepted_losses(&added, comparison->after, comparison->before);
-    list_accepted_losses(&removed, comparison->before, comparison->after);
+    list(&added, comparison->after, comparison->before);
+    list(&removed, comparison->before, comparison->after);
     enum tune_effect effect =
         effect_of(comparison, added.size > 0, removed.size > 0, TUNE_LESS_SAFE);
-    char *text = xasprintf("may_lose_writes %s that a run loses writes of %s",
-                           added.size > 0 ? "accepts" : "no longer accepts",
-                           added.size > 0 ? added.data : removed.data);
-    add_finding(comparison->change, (struct tune_finding){"AcceptedLoss", effect, NAN, NAN, text});
+    char *text = added.size > 0 ? xasprintf("%s %s", worse, added.data)
+                                : xasprintf("%s %s", better, removed.data);
+    add_finding(comparison->change, (struct tune_finding){key, effect, NAN, NAN, text});
 }
 
 static void compare_faults(const struct comparison *comparison)
@@ -566,10 +549,16 @@ static void list_findings(struct tune_change *ret, const struct pair *pair)
     const struct side *old = &pair->sides[OLD], *new = &pair->sides[NEW];
     const struct comparison comparison = {ret, old, new, pair, gives_up(new, old)};
     compare_checks(&comparison);
-    compare_endless_waits(&comparison);
+    compare_allowed(&comparison, "EndlessWait", list_endless_waits,
+                    "a run can wait forever: \"never\" is set for",
+                    "a run can no longer wait forever for");
     compare_guard(&comparison);
-    compare_minimums(&comparison);
-    compare_accepted_losses(&comparison);
+    compare_allowed(&comparison, "MinInstances", list_lower_minimums,
+                    "min_instances lets a drain leave fewer instances:",
+                    "min_instances no longer lets a drain leave fewer instances:");
+    compare_allowed(&comparison, "AcceptedLoss", list_accepted_losses, /* [SPEC 9.26] */
+                    "may_lose_writes accepts that a run loses writes of",
+                    "may_lose_writes no longer accepts that a run loses writes of");
     compare_faults(&comparison);
     compare_bad_updates(&comparison);
     compare_past_canaries(&comparison);
