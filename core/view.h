@@ -234,4 +234,11 @@ struct cau_view {
     bool electing;     /* one of those waits for a late election, and a replica of it runs */
 };
 
+/* Returns how many copies a service without min_instances keeps while other nodes are out: a
+ * primary and a spare, or else a majority [SPEC 9.13]. */
+static inline uint32_t cau_copies_wanted(bool one_primary, uint32_t members)
+{
+    return one_primary ? 2 : members / 2 + 1;
+}
+
 #endif

@@ -72,7 +72,7 @@ enum cau_reason cau_budget_objection(const struct cau_service *service,
         return budget->candidates < service->min_instances ? CAU_WHY_TOO_FEW_INSTANCES
                                                            : CAU_WHY_REPLICA_BEHIND;
     }
-    uint32_t wanted = has_one_primary(service) ? 2 : service->members / 2 + 1;
+    uint32_t wanted = cau_copies_wanted(has_one_primary(service), service->members);
     bool waits = budget->others_out && !service->minimum_given && budget->reduced;
     return waits && budget->copies < wanted ? CAU_WHY_LAST_SPARE : CAU_WHY_NONE;
 }

@@ -271,7 +271,7 @@ static uint32_t instances_kept(const struct scenario *scenario, uint32_t service
     const struct scenario_service *one = &scenario->services[service];
     bool given;
     uint32_t minimum = scenario_service_minimum(scenario, service, &scenario->options, &given);
-    uint32_t usual = one->promoted_count == 1 ? 2 : one->role_count / 2 + 1;
+    uint32_t usual = cau_copies_wanted(one->promoted_count == 1, one->role_count);
     return others_out && !given ? MAX(minimum, MIN(usual, one->role_count - 1)) : minimum;
 }
 
